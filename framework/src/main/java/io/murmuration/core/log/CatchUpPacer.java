@@ -12,7 +12,7 @@ import java.util.ArrayDeque;
 final class CatchUpPacer {
     private static final int UNANSWERED_MAX = 2 * Progress.DISTANT_WINDOW_MESSAGES;
 
-    private record Sent(long sequence, long position) {}
+    private record Sent(long sequence, long position, boolean ping, long at) {}
 
     private final LinkWindow link;
     private final long timeout;
@@ -41,7 +41,7 @@ final class CatchUpPacer {
         }
         askAt = Deadline.NEVER;
         pingAt = Deadline.earlier(pingAt, Deadline.after(now, timeout / 20));
-        remember(sequence, position);
+        remember(new Sent(sequence, position, false, now));
         return true;
     }
 
@@ -55,13 +55,14 @@ final class CatchUpPacer {
 
     boolean needsPing(long now) {
         return Deadline.due(pingAt, now)
+                || (askAt != Deadline.NEVER && link.awaitsProbe())
                 || (askAt != Deadline.NEVER && now - waitingSince >= timeout / 2 && link.isNext(this, now));
     }
 
     void pinged(long sequence, long now) {
         pingAt = Deadline.NEVER;
         waitingSince = now;
-        remember(sequence, link.position());
+        remember(new Sent(sequence, link.probed(now), true, now));
     }
 
     /** Records an answer of any kind to the message with this sequence number. */
@@ -71,6 +72,9 @@ final class CatchUpPacer {
             last = unanswered.remove();
         }
         if (last != null) {
+            if (last.ping() && last.sequence() == sequence) {
+                link.probeAnswered(last.at(), now);
+            }
             link.learnDistance(trips);
             link.arrived(last.position(), timeout, now);
             pingAt = unanswered.isEmpty() || pingAt == Deadline.NEVER
@@ -89,10 +93,10 @@ final class CatchUpPacer {
         return Deadline.earlier(askAt, pingAt);
     }
 
-    private void remember(long sequence, long position) {
+    private void remember(Sent sent) {
         if (unanswered.size() == UNANSWERED_MAX) {
             unanswered.remove();
         }
-        unanswered.add(new Sent(sequence, position));
+        unanswered.add(sent);
     }
 }

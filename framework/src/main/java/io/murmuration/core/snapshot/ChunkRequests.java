@@ -36,7 +36,7 @@ final class ChunkRequests {
         }
     }
 
-    private record Probe(long number, long position) {}
+    private record Probe(long number, long position, long sentAt) {}
 
     private final Held held;
     private final LinkWindow link;
@@ -53,6 +53,8 @@ final class ChunkRequests {
     private long probes;
     private long pieceBytesMax = Long.MAX_VALUE;
     private @Nullable Probe oldestProbe;
+    /** The last probe that began a burst. */
+    private @Nullable Probe burstProbe;
     /** When it last sent anything or received a chunk. */
     private long activeAt;
 
@@ -80,6 +82,7 @@ final class ChunkRequests {
         }
         if ((awaitsHolder() && probes == 0)
                 || Deadline.due(probeAt(), now)
+                || (waitsForLink() && link.awaitsProbe())
                 || (waitsForLink() && now - activeAt >= timeout / 2 && link.isNext(this, now))) {
             probe(pulls, now);
         }
@@ -131,12 +134,18 @@ final class ChunkRequests {
             pulls.add(new SnapshotPull(held.id(), held.size()));
         }
         pulls.add(DownloadProbe.of(held.id(), ++probes));
-        oldestProbe = oldestProbe == null ? new Probe(probes, link.position()) : oldestProbe;
+        boolean beginsBurst = link.awaitsProbe();
+        Probe probe = new Probe(probes, link.probed(now), now);
+        oldestProbe = oldestProbe == null ? probe : oldestProbe;
+        burstProbe = beginsBurst ? probe : burstProbe;
         activeAt = now;
     }
 
     /** Records the answer to a probe. {@code holderChunkBytes} is 0 if the holder sends only whole chunks. */
-    void probed(long number, long holderChunkBytes) {
+    void probed(long number, long holderChunkBytes, long now) {
+        if (burstProbe != null && number == burstProbe.number()) {
+            link.probeAnswered(burstProbe.sentAt(), now);
+        }
         holder = holderChunkBytes > 0 ? Holder.SENDS_ANY_LENGTH : Holder.SENDS_WHOLE_CHUNKS;
         chunkBytes = holderChunkBytes > 0 ? (int) Math.min(Integer.MAX_VALUE, holderChunkBytes) : chunkBytes;
         if (oldestProbe != null && number >= oldestProbe.number()) {

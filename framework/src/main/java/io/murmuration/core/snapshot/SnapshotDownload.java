@@ -107,7 +107,7 @@ final class SnapshotDownload {
     /** Records the answer to a probe. Waiting behind other downloads from a live holder is not a stall. */
     void probed(long number, long holderChunkBytes, long now) {
         progressAt = requests.isIdle() && requests.waitsForLink() ? now : progressAt;
-        requests.probed(number, holderChunkBytes);
+        requests.probed(number, holderChunkBytes, now);
     }
 
     void gone() {

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LogCatchUpTest {
     private static final long T = Logs.T.toNanos();
 
-    private final LinkWindows windows = new LinkWindows();
+    private LinkWindows windows = new LinkWindows();
     private SlowLink link = new SlowLink(1_000_000, 2);
     private long fsync = MILLI;
 
@@ -121,6 +121,86 @@ final class LogCatchUpTest {
 
         assertThat(link.carried).isLessThan(8_400_000);
         assertThat(link.now / fsync).isLessThan(25);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SLOW, 1, 1",
+        "SLOW, 16, 1",
+        "ERRATIC, 1, 1",
+        "ERRATIC, 16, 1",
+        "ERRATIC, 16, 400",
+        "PAUSING, 1, 1",
+        "PAUSING, 16, 1"
+    })
+    void aSlowFollowerOnAFastLinkGetsAWideWindow(SlowLink.Receiver receiver, int groups, int fsyncMillis) {
+        link.bytesPerSecond = 100_000_000;
+        fsync = fsyncMillis * MILLI;
+        List<Pair> pairs = Stream.generate(() -> new Pair(8_000 / groups, 1_000))
+                .limit(groups)
+                .toList();
+        link.runUntil(() -> link.carried > 30_000);
+        link.receiver = receiver;
+
+        link.runUntil(() -> pairs.stream().allMatch(Pair::caughtUp));
+
+        assertThat(link.carried).isLessThan(10_000_000);
+        assertThat(link.now).isLessThan(40 * T);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SLOW, 50000, 1",
+        "SLOW, 500000, 16",
+        "ERRATIC, 50000, 1",
+        "ERRATIC, 500000, 16",
+        "PAUSING, 50000, 16",
+        "PAUSING, 500000, 1"
+    })
+    void aSlowFollowerOnANarrowLinkGetsNoLongQueue(SlowLink.Receiver receiver, int rate, int groups) {
+        link.bytesPerSecond = rate;
+        link.receiver = receiver;
+        List<Pair> pairs = Stream.generate(() -> new Pair(rate / 50 / groups, 1_000))
+                .limit(groups)
+                .toList();
+
+        link.runUntil(() -> pairs.stream().allMatch(Pair::caughtUp));
+
+        // A pause hides the queue that drains during it.
+        assertThat(link.longestQueue).isLessThan(T * (receiver == SlowLink.Receiver.PAUSING ? 25 : 13) / 10);
+    }
+
+    @Test
+    void nodesThatShareANarrowLinkDoNotTakeEachOthersQueuesForASlowFollower() {
+        link.bytesPerSecond = 200_000;
+        List<Pair> pairs = Stream.generate(() -> {
+                    windows = new LinkWindows();
+                    return new Pair(2_000, 1_000);
+                })
+                .limit(4)
+                .toList();
+
+        link.runUntil(() -> pairs.stream().allMatch(Pair::caughtUp));
+
+        assertThat(link.longestQueue).isLessThan(T);
+    }
+
+    @Test
+    void theQueueOfASlowFollowerShrinksWhenTheBandwidthFalls() {
+        link.bytesPerSecond = 10_000_000;
+        Pair pair = new Pair(2_500, 2_000);
+        link.runUntil(() -> link.carried > 30_000);
+        link.receiver = SlowLink.Receiver.SLOW;
+        link.runUntil(() -> link.carried > 2_000_000);
+        assertThat(link.now).as("the window has grown").isLessThan(20 * T);
+        link.bytesPerSecond = 100_000;
+        long oneWindowLater = link.now + link.nanosFor(1_400_000);
+        link.runUntil(() -> link.now > oneWindowLater);
+        link.longestQueue = 0;
+
+        link.runUntil(pair::caughtUp);
+
+        assertThat(link.longestQueue).isPositive().isLessThan(T);
     }
 
     @Test

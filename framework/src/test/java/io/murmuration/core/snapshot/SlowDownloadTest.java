@@ -144,6 +144,17 @@ final class SlowDownloadTest {
         assertThat(link.now).isLessThan(secondsMax * 1_000 * MILLI);
     }
 
+    @ParameterizedTest
+    @CsvSource({"SLOW, 1", "ERRATIC, 1", "ERRATIC, 16", "PAUSING, 1"})
+    void aSlowNodeOnAFastLinkGetsAWideWindow(SlowLink.Receiver receiver, int groups) {
+        link.bytesPerSecond = 100_000_000;
+        link.after(5 * MILLI, () -> link.receiver = receiver);
+
+        download(groups, 8_000_000 / groups);
+
+        assertThat(link.now).isLessThan(40 * T.toNanos());
+    }
+
     @Test
     void downloadsOfSnapshotsThatAreGoneLeaveTheLinkFree() {
         for (int failed = 0; failed < 5; failed++) {

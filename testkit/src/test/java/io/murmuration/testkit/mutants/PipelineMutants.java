@@ -48,6 +48,9 @@ final class PipelineMutants {
                 Mutant.of("blocked link not probed", "catch-up", "a stopped replica stalls other groups")
                         .patch("core/log/CatchUpPacer.java", "&& link.isNext(this, now)", "&& false")
                         .caughtByUnitTest(CATCH_UP + "aReplicaThatStopsDoesNotKeepTheWindowFromOtherGroups"),
+                Mutant.of("slow peer taken for a narrow link", "catch-up", "a restarted node never catches up")
+                        .patch("core/model/time/LinkBursts.java", "measures ? Phase.DRAINING", "false ? Phase.DRAINING")
+                        .caughtByUnitTest(CATCH_UP + "theQueueOfASlowFollowerShrinksWhenTheBandwidthFalls"),
                 Mutant.of("earlier probe taken for loss", "catch-up", "queued chunks are sent again")
                         .patch("core/snapshot/ChunkRequests.java", "request.probesBefore < number", "true")
                         .caughtByUnitTest("io.murmuration.core.snapshot.SlowDownloadTest#"

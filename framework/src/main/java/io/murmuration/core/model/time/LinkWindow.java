@@ -6,7 +6,8 @@ import java.util.Map;
 
 /**
  * Limits the bytes of catch-up that all groups of a node have on one connection, so that heartbeats and requests wait
- * about T/5 behind them. Transfers that do not fit take turns. It affects only when a message is sent.
+ * about T/5 behind them. Transfers that do not fit take turns. It affects only when a message is sent. Late answers
+ * shrink it, but not below what {@link LinkBursts} shows that the link carries.
  *
  * <p>A connection delivers in order, so the answer to any message shows that all earlier ones have left it. A transfer
  * that stops therefore has nothing to release. Thread-safe.
@@ -30,6 +31,7 @@ public final class LinkWindow {
 
     private final ArrayDeque<Piece> pieces = new ArrayDeque<>();
     private final Map<Object, Turn> waiting = new LinkedHashMap<>();
+    private final LinkBursts bursts = new LinkBursts();
     private long limit = BYTES_MIN;
     private long sent;
     private long arrived;
@@ -57,8 +59,8 @@ public final class LinkWindow {
     }
 
     /**
-     * Counts a message as sent if at least half of it fits, or if the link is empty. Otherwise the transfer waits in
-     * line, and no later one takes the room that it needs.
+     * Counts a message as sent if at least half of it fits, or if the link is empty, but not between two bursts.
+     * Otherwise the transfer waits in line, and no later one takes the room that it needs.
      *
      * @return the position after the message, or 0 if it must wait
      */
@@ -74,13 +76,14 @@ public final class LinkWindow {
                 ahead += other.getValue().bytes();
             }
         }
-        if (ahead > 0 && ahead + bytes / 2 > limit) {
+        if (bursts.holdsBack(timeout, now) || (ahead > 0 && ahead + bytes / 2 > limit)) {
             waiting.put(transfer, new Turn(bytes, Deadline.after(now, timeout / 2)));
             return 0;
         }
         waiting.remove(transfer);
         sent += bytes;
-        pieces.add(new Piece(sent, bytes, sent - arrived, pieces.isEmpty(), now));
+        pieces.add(new Piece(sent, bytes, sent - arrived, pieces.isEmpty() && bursts.isStreaming(), now));
+        bursts.sent(sent, now);
         return sent;
     }
 
@@ -100,9 +103,22 @@ public final class LinkWindow {
         return false;
     }
 
-    /** The position of a probe that is sent now. */
-    public synchronized long position() {
+    /** Whether a waiting transfer must probe the link at once, because the next burst begins with that. */
+    public synchronized boolean awaitsProbe() {
+        return bursts.isDraining() && pieces.isEmpty();
+    }
+
+    /** Records a probe that is sent now, and returns its position. */
+    public synchronized long probed(long now) {
+        if (awaitsProbe()) {
+            bursts.probed(now);
+        }
         return sent;
+    }
+
+    /** Records the answer to the very probe that was sent at this time. */
+    public synchronized void probeAnswered(long sentAt, long now) {
+        bursts.probeAnswered(sentAt, now);
     }
 
     /** Records the answer to the message or probe at this position. */
@@ -144,12 +160,18 @@ public final class LinkWindow {
             fitting = Math.max(fitting, piece.queued() + Math.min(piece.queued(), 4 * piece.bytes()));
         }
         fitting = Math.max(BYTES_MIN, Math.min(BYTES_MAX, fitting));
+        boolean late = trip > allowed && now - timelyAt >= timeout;
         if (trip <= allowed) {
             limit = Math.max(limit, fitting);
             timelyAt = now;
-        } else if (now - timelyAt >= timeout) {
+        } else if (late) {
             limit = Math.min(limit, fitting);
         }
+        bursts.arrived(piece.end(), piece.queued(), late, timeout, now);
+        if (late && pieces.isEmpty()) {
+            bursts.drained(piece.queued(), trip, timeout);
+        }
+        limit = Math.max(limit, Math.min(BYTES_MAX, bursts.provenBytes()));
     }
 
     /** Forgets the bandwidth, because the connection may be another one. */
@@ -157,5 +179,6 @@ public final class LinkWindow {
         limit = BYTES_MIN;
         shortestNanos = Long.MAX_VALUE;
         distanceNanos = 0;
+        bursts.restart();
     }
 }

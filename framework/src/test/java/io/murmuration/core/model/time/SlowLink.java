@@ -2,6 +2,7 @@ package io.murmuration.core.model.time;
 
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /** A connection in virtual time that delivers in order, with limited bandwidth towards the node that catches up. */
@@ -11,13 +12,27 @@ public final class SlowLink {
 
     private record Step(long at, long order, Runnable action) {}
 
+    /** When the node that catches up handles a message that has reached it. */
+    public enum Receiver {
+        PROMPT,
+        /** After 450 ms. */
+        SLOW,
+        /** After 300 to 600 ms. */
+        ERRATIC,
+        /** It runs for a moment every 450 ms. */
+        PAUSING
+    }
+
+    private final SplittableRandom random = new SplittableRandom(1);
     private final PriorityQueue<Step> steps =
             new PriorityQueue<>(Comparator.comparingLong(Step::at).thenComparingLong(Step::order));
     private final long roundTrip;
     private long order;
     private long freeAt;
     private long payloads;
+    private long handledAt;
 
+    public Receiver receiver = Receiver.PROMPT;
     public long bytesPerSecond;
     public long now;
     /** All bytes, with headers. */
@@ -41,8 +56,19 @@ public final class SlowLink {
         freeAt = Math.max(now, freeAt) + nanosFor(HEADER_BYTES + payloadBytes);
         longestQueue = Math.max(longestQueue, freeAt - now);
         if (payloadBytes == 0 || ++payloads % losesEvery != 0) {
-            after(freeAt - now + roundTrip / 2, delivery);
+            long arrival = freeAt + roundTrip / 2;
+            handledAt = Math.max(handledAt, arrival + delayAt(arrival));
+            after(handledAt - now, delivery);
         }
+    }
+
+    private long delayAt(long arrival) {
+        return switch (receiver) {
+            case PROMPT -> 0;
+            case SLOW -> 450 * MILLI;
+            case ERRATIC -> random.nextLong(300 * MILLI, 600 * MILLI);
+            case PAUSING -> Math.floorMod(-arrival, 450 * MILLI);
+        };
     }
 
     public void sendBack(Runnable delivery) {
