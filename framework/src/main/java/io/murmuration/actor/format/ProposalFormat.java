@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The binary format of a Gateway's commands. If any has a {@link Source}, the sources follow as one more proposal, with
- * a sequence number that no command has. A leader up to 0.4.0 refuses only that one, as an unknown type, and the
+ * The binary format of a Gateway's commands. If any has a {@link Source.Dependency}, those follow as one more proposal,
+ * with a sequence number that no command has. A leader up to 0.4.0 refuses only that one, as an unknown type, and the
  * Gateway ignores the refusal. A Gateway therefore needs neither the group's feature level nor a second attempt.
+ *
+ * <p>A caller stays around its command, so that such a leader refuses the command instead of folding it without one.
  */
 final class ProposalFormat {
     private static final long SOURCES = 0;
@@ -23,16 +25,16 @@ final class ProposalFormat {
     private ProposalFormat() {}
 
     static void write(BinaryOutput out, List<Proposal> proposals) {
-        boolean sourced = proposals.stream().anyMatch(each -> SourcedCommand.hasSource(each.command()));
+        boolean sourced = proposals.stream().anyMatch(ProposalFormat::hasDependency);
         out.number(proposals.size() + (sourced ? 1L : 0L));
         for (Proposal each : proposals) {
             out.number(each.sequence());
-            ModelFormat.write(out, SourcedCommand.unwrap(each.command()));
+            ModelFormat.write(out, hasDependency(each) ? SourcedCommand.unwrap(each.command()) : each.command());
         }
         if (sourced) {
             ByteArrayOutputStream sources = new ByteArrayOutputStream();
             for (Proposal each : proposals) {
-                Source source = SourcedCommand.sourceOf(each.command());
+                Source source = hasDependency(each) ? SourcedCommand.sourceOf(each.command()) : null;
                 byte[] bytes = source == null ? new byte[0] : SourcedCommand.bytesOf(source);
                 sources.write(bytes.length >> Byte.SIZE);
                 sources.write(bytes.length);
@@ -41,6 +43,10 @@ final class ProposalFormat {
             out.number(SOURCES);
             ModelFormat.write(out, new Encoded(SourcedCommand.SERIALIZER, MANIFEST, sources.toByteArray()));
         }
+    }
+
+    private static boolean hasDependency(Proposal proposal) {
+        return SourcedCommand.hasSource(proposal.command()) && !SourcedCommand.hasCaller(proposal.command());
     }
 
     static List<Proposal> proposals(BinaryInput in) {

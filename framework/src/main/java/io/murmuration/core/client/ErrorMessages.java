@@ -203,7 +203,11 @@ final class ErrorMessages {
         return leader + ", the leader of group " + group + ", or another member cannot decode this command of type "
                 + command.command.manifest()
                 + ", so it was not logged. If the type, one of its components or an enum constant is new, deploy it to"
-                + " all members first. Otherwise check the group's name and the leader's log.";
+                + " all members first. Otherwise check the group's name and the leader's log."
+                + (SourcedCommand.hasCaller(command.command)
+                        ? " Recording its caller also needs feature level 7. Upgrade all members to 0.5.0 or later and"
+                                + " unset murmuration.feature-level-max, or remove HttpApi.recordingCallers."
+                        : "");
     }
 
     static String replicaDown(String group, String why) {

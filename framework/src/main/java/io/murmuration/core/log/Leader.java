@@ -207,8 +207,14 @@ final class Leader {
         return active < state.settings().capabilities().featureLevel()
                 && (foldMayNeedIt
                         || !message.proposals().stream()
-                                .allMatch(each -> isActive(SourcedCommand.unwrap(each.command()))))
+                                .allMatch(
+                                        each -> isActive(SourcedCommand.unwrap(each.command())) && !losesCaller(each)))
                 && activation.expectsLevel(now);
+    }
+
+    /** A fold may decide by the caller, so it must not take such a command for one of the application's own. */
+    private boolean losesCaller(Proposal proposal) {
+        return SourcedCommand.hasCaller(proposal.command()) && state.members().featureLevel() < FeatureLevel.KEPT_WORK;
     }
 
     private boolean isActive(Encoded command) {
@@ -250,7 +256,7 @@ final class Leader {
         List<Long> unknown = new ArrayList<>(0);
         for (Proposal each : message.proposals()) {
             Encoded command = SourcedCommand.unwrap(each.command());
-            if (!isActive(command) || !isKnown(command, now)) {
+            if (!isActive(command) || !isKnown(command, now) || losesCaller(each)) {
                 unknown.add(each.sequence());
             }
         }

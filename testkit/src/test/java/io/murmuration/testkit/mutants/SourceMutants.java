@@ -23,6 +23,9 @@ final class SourceMutants {
                 Mutant.of("completion names no entry", RULE, "a cut loses a sent command")
                         .patch("core/apply/leader/Deliveries.java", "logsSources ? receiver : null", "null")
                         .caughtByUnitTest(TEST + "eachEntryNamesItsCauseAlsoWhenARestoredShardSendsADuplicate"),
+                Mutant.of("caller dropped below its level", RULE, "a fold takes a caller's command for an internal one")
+                        .patch("core/log/Leader.java", "|| losesCaller(each)", "")
+                        .caughtByUnitTest(TEST + "aLowerLevelRefusesACommandInsteadOfDroppingItsCaller"),
                 Mutant.of("source logged below its level", RULE, "an older member cannot decode the command")
                         .patch("core/log/Proposals.java", "logsSources ? proposal", "true ? proposal")
                         .caughtByUnitTest(TEST + "aLowerLevelAppliesTheCommandsWithoutTheirSources"));

@@ -55,6 +55,10 @@ public final class SourcedCommand {
         return sourceLength(logged) > 0;
     }
 
+    public static boolean hasCaller(Encoded logged) {
+        return hasSource(logged) && logged.bytes()[HEADER_BYTES] == CALLER;
+    }
+
     /** Returns null for a command without a source, and for malformed bytes. */
     public static @Nullable Source sourceOf(Encoded logged) {
         int length = sourceLength(logged);

@@ -6,6 +6,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.testkit.sim.Call;
+import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.availability.SteadyRun;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Invariant;
@@ -159,7 +160,11 @@ final class ServiceClients {
                         ~(long) Collections.min(CombinedKeys.spellingsOf(key)).hashCode(),
                         asked.shard(),
                         asked.command());
-        sent = sent.sometimesAuthenticated();
+        // A shard refuses callers until its upgrade, and a steady run tolerates no refusal.
+        boolean upgrades = simulation.profile().has(Fault.UPGRADE);
+        if (!upgrades || simulation.steady() == null) {
+            sent = sent.sometimesAuthenticated(upgrades ? 16 : 2);
+        }
         request.asked = sent;
         await(
                 request,

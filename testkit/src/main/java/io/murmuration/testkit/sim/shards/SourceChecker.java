@@ -79,7 +79,7 @@ final class SourceChecker {
                 String caller = command instanceof Asked asked ? asked.caller() : null;
                 require(
                         source == null
-                                ? !required || caller == null
+                                ? caller == null
                                 : source instanceof Source.Caller named
                                         && named.name().equals(caller),
                         node,

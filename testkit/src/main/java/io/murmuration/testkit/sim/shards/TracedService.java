@@ -51,9 +51,9 @@ final class TracedService {
             this(id, shard, command, null);
         }
 
-        /** Gives every second command an authenticated caller. */
-        Asked sometimesAuthenticated() {
-            return new Asked(id, shard, command, id % 2 == 0 ? null : "c" + id);
+        /** Gives one in so many commands an authenticated caller. */
+        Asked sometimesAuthenticated(int oneIn) {
+            return new Asked(id, shard, command, Math.floorMod(id, oneIn) == 1 ? "c" + id : null);
         }
 
         Command<Answer> fromCaller() {

@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.shards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.NotAppliedException;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +42,7 @@ final class SourcesTest {
         var paused = first.service().admin().pauseDeliveries(pause, LONG, LONG);
         pass(2);
         assertThat(paused).isCompleted();
-        transfer();
+        assertThat(transfer("ann")).isCompleted();
         Source.Dependency sent = lastNaming(0, ANN);
         operator.leader(0).api().admin().requestSnapshot();
         pass(4);
@@ -67,11 +69,29 @@ final class SourcesTest {
     @Test
     void aLowerLevelAppliesTheCommandsWithoutTheirSources() {
         start(FeatureLevel.CHECKED_REPLAY);
-        transfer();
+        assertThat(transfer(null)).isCompleted();
 
         assertCreditedOnce();
         assertThat(sources(0)).isEmpty();
         assertThat(sources(1)).isEmpty();
+    }
+
+    @Test
+    void aLowerLevelRefusesACommandInsteadOfDroppingItsCaller() {
+        start(FeatureLevel.CHECKED_REPLAY);
+        assertThat(transfer("ann"))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOf(NotAppliedException.Unsupported.class)
+                .withMessageContaining("needs feature level 7");
+
+        simulation.nodes().forEach(operator::restart);
+        simulation.nodes().forEach(node -> node.featureLevel = FeatureLevel.KEPT_WORK);
+        pass(60);
+        assertThat(transfer("ann")).isCompleted();
+        assertThat(sources(0)).containsValue(ANN);
+        assertCreditedOnce();
     }
 
     private void start(int level) {
@@ -81,11 +101,11 @@ final class SourcesTest {
         pass(30);
     }
 
-    private void transfer() {
-        var asked = new TracedService.Asked(1, 0, new Accounts.Transfer(accountIn(0), accountIn(1), 5), "ann");
+    private CompletionStage<?> transfer(String caller) {
+        var asked = new TracedService.Asked(1, 0, new Accounts.Transfer(accountIn(0), accountIn(1), 5), caller);
         var reply = first.service().ask("key", asked.fromCaller());
         pass(4);
-        assertThat(reply).isCompleted();
+        return reply;
     }
 
     private void assertCreditedOnce() {
