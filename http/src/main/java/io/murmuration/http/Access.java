@@ -91,7 +91,7 @@ record Access(
         String method = scope == null ? "HttpApi.recordingCallers" : "HttpApi.scoping";
         if (authenticator == null) {
             throw new IllegalArgumentException(method + " needs authenticated callers. Call bearerTokens or"
-                    + " authenticating, or set murmuration.http.tokens-file.");
+                    + " authenticating, or pass a tokens-file to HttpApi.configured.");
         }
         if (client.group() == null) {
             return; // A test's mock has no name. A scope refuses all its requests.

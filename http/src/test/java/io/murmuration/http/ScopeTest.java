@@ -191,13 +191,14 @@ class ScopeTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", "?wait=0"})
-    void aDerivedQueryIsConfinedAndItsRefusalTellsTheOutcome(String wait) throws IOException {
+    @Test
+    void aDerivedQueryIsConfinedAndItsRefusalTellsTheOutcome() throws IOException {
         deposit("OTHER/a");
         String body = "{'wallet':'OWN/a','watched':'OTHER/a'}";
-        assertThat(post("/deposit-when" + wait, body)).isEqualTo(FORBIDDEN);
-        assertThat(post("/deposit-then" + wait, body)).isEqualTo("403 forbidden applied");
+        for (String wait : List.of("", "?wait=0")) {
+            assertThat(post("/deposit-when" + wait, body)).isEqualTo(FORBIDDEN);
+            assertThat(post("/deposit-then" + wait, body)).isEqualTo("403 forbidden applied");
+        }
         assertThat(balance("OWN/a")).isOne();
     }
 
