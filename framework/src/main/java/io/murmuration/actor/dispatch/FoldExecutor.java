@@ -2,10 +2,7 @@ package io.murmuration.actor.dispatch;
 
 import com.typesafe.config.Config;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadFactory;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
-import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
-import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
 /**
  * Executes folds and queries for their dispatcher, through a {@link UserCodeExecutor} that falls back to an
@@ -25,9 +22,7 @@ public class FoldExecutor extends ForwardingExecutor {
     }
 
     /** Instantiated by Pekko for {@code executor = "io.murmuration.actor.dispatch.FoldExecutor$Configurator"}. */
-    public static class Configurator extends ExecutorServiceConfigurator {
-        private final ElasticPool.Configurator pool;
-
+    public static class Configurator extends PoolConfigurator {
         /**
          * Configures the fallback pool from the dispatcher's {@code fork-join-executor} section.
          *
@@ -35,19 +30,7 @@ public class FoldExecutor extends ForwardingExecutor {
          * @param prerequisites the ActorSystem's dispatcher prerequisites
          */
         public Configurator(Config config, DispatcherPrerequisites prerequisites) {
-            super(config, prerequisites);
-            this.pool = new ElasticPool.Configurator(config, prerequisites);
-        }
-
-        @Override
-        public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
-            ExecutorServiceFactory pools = pool.createExecutorServiceFactory(id, threadFactory);
-            return new ExecutorServiceFactory() {
-                @Override
-                public ExecutorService createExecutorService() {
-                    return new FoldExecutor(pools.createExecutorService());
-                }
-            };
+            super(config, prerequisites, FoldExecutor::new);
         }
     }
 }

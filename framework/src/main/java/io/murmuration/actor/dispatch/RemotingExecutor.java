@@ -2,10 +2,7 @@ package io.murmuration.actor.dispatch;
 
 import com.typesafe.config.Config;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadFactory;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
-import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
-import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
 /**
  * Executes the actors of Artery's streams and TCP connections. An actor that is woken from an {@link EventLoop} runs on
@@ -29,9 +26,7 @@ public final class RemotingExecutor extends ForwardingExecutor {
     }
 
     /** Instantiated by Pekko for {@code executor = "io.murmuration.actor.dispatch.RemotingExecutor$Configurator"}. */
-    public static final class Configurator extends ExecutorServiceConfigurator {
-        private final ElasticPool.Configurator pool;
-
+    public static final class Configurator extends PoolConfigurator {
         /**
          * Configures the pool from the dispatcher's {@code fork-join-executor} section.
          *
@@ -39,19 +34,7 @@ public final class RemotingExecutor extends ForwardingExecutor {
          * @param prerequisites the ActorSystem's dispatcher prerequisites
          */
         public Configurator(Config config, DispatcherPrerequisites prerequisites) {
-            super(config, prerequisites);
-            this.pool = new ElasticPool.Configurator(config, prerequisites);
-        }
-
-        @Override
-        public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
-            ExecutorServiceFactory pools = pool.createExecutorServiceFactory(id, threadFactory);
-            return new ExecutorServiceFactory() {
-                @Override
-                public ExecutorService createExecutorService() {
-                    return new RemotingExecutor(pools.createExecutorService());
-                }
-            };
+            super(config, prerequisites, RemotingExecutor::new);
         }
     }
 }

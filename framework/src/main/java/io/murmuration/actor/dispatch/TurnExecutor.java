@@ -5,10 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadFactory;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
-import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
-import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,9 +97,7 @@ public final class TurnExecutor extends ForwardingExecutor {
     }
 
     /** Instantiated by Pekko for {@code executor = "io.murmuration.actor.dispatch.TurnExecutor$Configurator"}. */
-    public static final class Configurator extends ExecutorServiceConfigurator {
-        private final ElasticPool.Configurator pool;
-
+    public static final class Configurator extends PoolConfigurator {
         /**
          * Configures the pool from the dispatcher's {@code fork-join-executor} section.
          *
@@ -110,19 +105,7 @@ public final class TurnExecutor extends ForwardingExecutor {
          * @param prerequisites the ActorSystem's dispatcher prerequisites
          */
         public Configurator(Config config, DispatcherPrerequisites prerequisites) {
-            super(config, prerequisites);
-            this.pool = new ElasticPool.Configurator(config, prerequisites);
-        }
-
-        @Override
-        public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
-            ExecutorServiceFactory pools = pool.createExecutorServiceFactory(id, threadFactory);
-            return new ExecutorServiceFactory() {
-                @Override
-                public ExecutorService createExecutorService() {
-                    return new TurnExecutor(pools.createExecutorService());
-                }
-            };
+            super(config, prerequisites, TurnExecutor::new);
         }
     }
 }
