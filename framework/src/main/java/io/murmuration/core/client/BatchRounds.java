@@ -10,8 +10,9 @@ import java.util.Set;
  * answered, and then leave together.
  *
  * <p>A round does not wait for a group that is distant, that is much slower than the fastest, or that has been silent
- * since an earlier round. A group that stalls without warning therefore prolongs one round, up to its time limit. A
- * single command of a group that has been idle for longer than any round does not wait.
+ * since an earlier round. It waits for its last group, or the last ninth of many, only until their answers are usually
+ * due, or a quarter of a trip after the others, in case they have stalled. A single command of a group that has been
+ * idle for longer than any round does not wait.
  *
  * <p>It affects only when a command is sent. Holds at most two references per group. Not thread-safe.
  */
@@ -21,6 +22,8 @@ public final class BatchRounds {
 
     /** A group is slow if its usual trip is more than this many times that of another. */
     static final int SLOW_FACTOR = 2;
+
+    private static final int ANSWERED_PER_STRAGGLER = 8;
 
     /**
      * When groups form rounds.
@@ -45,6 +48,11 @@ public final class BatchRounds {
     /** The usual trip of the round's fastest group. */
     private long paceNanos;
 
+    /** When the round's last answer is expected, counted from its beginning. */
+    private long expectedNanos;
+
+    private int groupsAnswered;
+
     public BatchRounds(Limits limits) {
         this.limits = limits;
     }
@@ -66,7 +74,7 @@ public final class BatchRounds {
         if (running && awaited.isEmpty()) {
             return Deadline.after(beganAt, 0);
         }
-        return waiting.isEmpty() ? Deadline.NEVER : Deadline.after(beganAt, limitNanos());
+        return waiting.isEmpty() ? Deadline.NEVER : Deadline.after(beganAt, lengthNanos());
     }
 
     /** Ends the round if it is answered or overdue. Additional calls are harmless. */
@@ -74,6 +82,12 @@ public final class BatchRounds {
         if (Deadline.due(wakeAt(), now)) {
             end();
         }
+    }
+
+    /** Many late groups share a cause, such as one member's fsync. Leaving them behind would split most rounds. */
+    private long lengthNanos() {
+        boolean stragglers = !awaited.isEmpty() && groupsAnswered > (awaited.size() - 1) * ANSWERED_PER_STRAGGLER;
+        return stragglers ? Math.min(expectedNanos, limitNanos()) : limitNanos();
     }
 
     private long limitNanos() {
@@ -88,7 +102,10 @@ public final class BatchRounds {
         awaited.removeIf(member -> !member.keepsPace(now));
         int commands = 0;
         int largest = 0;
+        expectedNanos = 0;
+        groupsAnswered = 0;
         for (Member member : awaited) {
+            expectedNanos = Math.max(expectedNanos, member.trips.usualNanos());
             commands += member.inFlight;
             largest = Math.max(largest, member.inFlight);
         }
@@ -142,7 +159,7 @@ public final class BatchRounds {
             unsent = commands;
             boolean full = commandsWaiting >= limits.commandsMax() || commandsInFlight / 2 >= limits.commandsMax();
             boolean faster = SLOW_FACTOR * trips.usualNanos() < paceNanos;
-            if (full || faster || now - beganAt >= limitNanos()) {
+            if (full || faster || now - beganAt >= lengthNanos()) {
                 stopWaiting();
                 end();
                 return false;
@@ -165,7 +182,9 @@ public final class BatchRounds {
                 awaited.add(this);
                 beginIfShared(now);
             } else if (keepsPace(now)) {
-                awaited.add(this);
+                if (awaited.add(this)) {
+                    expectedNanos = Math.max(expectedNanos, now - beganAt + trips.usualNanos());
+                }
                 if (trips.usualNanos() < paceNanos) {
                     paceNanos = trips.usualNanos();
                     awaited.removeIf(member -> !member.keepsPace(now));
@@ -178,6 +197,10 @@ public final class BatchRounds {
             trips.add(tripNanos, Math.max(load, commandsInFlight), now);
             progressAt = now;
             silent = false;
+            if (awaited.contains(this)) {
+                // The answers of a slow round still arrive close together.
+                expectedNanos = Math.max(expectedNanos, now - beganAt + paceNanos / 4);
+            }
             setInFlight(commands);
         }
 
@@ -194,8 +217,8 @@ public final class BatchRounds {
         private void setInFlight(int commands) {
             commandsInFlight += commands - inFlight;
             inFlight = commands;
-            if (commands == 0) {
-                awaited.remove(this);
+            if (commands == 0 && awaited.remove(this)) {
+                groupsAnswered++;
             }
         }
 

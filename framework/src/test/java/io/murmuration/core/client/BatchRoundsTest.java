@@ -62,12 +62,12 @@ class BatchRoundsTest {
     }
 
     @Test
-    void aGroupThatStallsProlongsOnlyOneRound() {
+    void aGroupThatStallsProlongsNoRound() {
         send(a, b);
         c.sent(8, now);
         answer(a, b);
         assertThat(a.waits(1, now)).isTrue();
-        now += BatchRounds.TRIPS_MAX * MILLI;
+        now += MILLI;
         assertThat(rounds.wakeAt()).isEqualTo(now);
         rounds.wake(now);
         assertThat(flushed).containsExactly("a");
@@ -76,6 +76,18 @@ class BatchRoundsTest {
         c.sent(8, now);
 
         assertTheOthersHaveTheirOwnRound();
+    }
+
+    @Test
+    void groupsThatAreLateTogetherStayInStep() {
+        send(a, b);
+        now += 2 * MILLI;
+
+        assertThat(a.waits(1, now)).isTrue();
+        assertThat(rounds.wakeAt()).isEqualTo(now + MILLI);
+
+        answer(a);
+        assertThat(rounds.wakeAt()).isEqualTo(now + MILLI / 4);
     }
 
     @Test

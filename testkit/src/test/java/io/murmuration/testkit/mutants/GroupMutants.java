@@ -92,7 +92,10 @@ final class GroupMutants {
                         .caughtByUnitTest(SCENARIOS + "busyGroupsShareRounds"),
                 Mutant.of("round without a timer", "command batching", "a stalled group holds up the others")
                         .patch(ROUNDS, "waiting.isEmpty() ? Deadline.NEVER", "true ? Deadline.NEVER")
-                        .caughtByUnitTest(SCENARIOS + "aGroupThatIsCutOffDelaysTheOthersOnce"),
+                        .caughtByUnitTest(SCENARIOS + "aGroupThatIsCutOffDelaysNoOther"),
+                Mutant.of("rounds await stragglers", "command batching", "a stalled group delays the others")
+                        .patch(ROUNDS, "groupsAnswered++;", "")
+                        .caughtByUnitTest(SCENARIOS + "aGroupThatIsCutOffDelaysNoOther"),
                 Mutant.of("rounds await slow groups", "command batching", "a slow group delays the others")
                         .patch(ROUNDS, "keepsPace(long now) { return", "keepsPace(long now) { return true ||")
                         .caughtByUnitTest(SCENARIOS + "aSlowGroupDelaysNoOther"),
@@ -101,7 +104,7 @@ final class GroupMutants {
                         .caughtByUnitTest(SCENARIOS + "distantGroupsDoNotWaitForEachOther"),
                 Mutant.of("rounds await silent groups", "command batching", "each retry delays the other groups")
                         .patch(ROUNDS, "member.silent = true", "member.silent = false")
-                        .caughtByUnitTest(ROUNDS_TEST + "aGroupThatStallsProlongsOnlyOneRound"),
+                        .caughtByUnitTest(ROUNDS_TEST + "aGroupThatStallsProlongsNoRound"),
                 Mutant.of("released group waits again", "command batching", "a group misses every round")
                         .patch(ROUNDS, "member.released = true;", "")
                         .caughtByUnitTest(ROUNDS_TEST + "aCommandWaitsForOneRoundOnly"),

@@ -67,14 +67,14 @@ final class BatchingScenariosTest {
     }
 
     @Test
-    void aGroupThatIsCutOffDelaysTheOthersOnce() {
+    void aGroupThatIsCutOffDelaysNoOther() {
         start();
         LongSummaryStatistics before = run(COMMANDS, BUSY);
 
         shards.get(0).hop = 10 * T;
 
         // The load ends within the first round, so only a timer can end that.
-        assertThat(run(40, BUSY).getMax()).isLessThan(3 * before.getMax());
+        assertThat(run(40, BUSY).getMax()).isLessThan(before.getMax() * 6 / 5);
         assertThat(run(COMMANDS, BUSY).getAverage()).isLessThan(1.1 * before.getAverage());
     }
 
