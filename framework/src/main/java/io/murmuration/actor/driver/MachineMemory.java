@@ -15,6 +15,7 @@ import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.apply.feed.FeedRows;
+import io.murmuration.core.apply.rows.RowKeys;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.MachineOptions;
 import java.util.List;
@@ -88,11 +89,17 @@ final class MachineMemory implements HeapQuota {
         }
         TableMemory share = TableMemory.ofTable(rows);
         KeptChanges kept = core.appliedState().kept();
-        boolean scarce = table.adjust(rows.heapBytes() + kept.bytes()) != EvictionShares.UNCHANGED;
+        long keys =
+                cachedKeyBytes(core.appliedState()) + (latest.equals(core.appliedState()) ? 0 : cachedKeyBytes(latest));
+        boolean scarce = table.adjust(rows.heapBytes() + kept.bytes() + keys) != EvictionShares.UNCHANGED;
         List<Effect> effects = share.takeRecall() || scarce ? core.shrinkTable() : List.of();
         RowTable left = Objects.requireNonNull(core.appliedState().table());
         share.holds(left.heapBytes(), left.changesBytes(), kept.bytesWithRows());
         return effects;
+    }
+
+    private static long cachedKeyBytes(AppliedState<?> state) {
+        return state.managed().keys instanceof RowKeys keys ? keys.cachedBytes() : 0;
     }
 
     private void countData(AppliedState<?> latest) {

@@ -32,6 +32,9 @@ final class RowMutants {
                 Mutant.of("key row rewritten after its scan", SOURCE, "a retry is applied twice")
                         .patch(KEYS, "oldest.rewritten(new Row(row.key(), value));", "")
                         .caughtByUnitTest(KEY_READS + "aKeyThatIsUsedAgainBeforeItsRowsAreDeletedOutlivesThem"),
+                Mutant.of("keys read ahead beyond the share", SOURCE, "many groups exhaust the heap")
+                        .patch("core/apply/rows/OldestKeys.java", "heapBytes < heapBytesMax", "true")
+                        .caughtByUnitTest(KEY_READS + "manyGroupsReadFewerKeysAhead"),
                 Mutant.of("scanned key rows confused", SOURCE, "expiry deletes another key")
                         .patch("core/apply/rows/OldestKeys.java", "? ahead.get(index)", "? ahead.get(ahead.size() - 1)")
                         .withEntities("CRASH")

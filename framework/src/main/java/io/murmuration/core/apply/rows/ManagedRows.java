@@ -1,5 +1,6 @@
 package io.murmuration.core.apply.rows;
 
+import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.table.Row;
@@ -74,6 +75,12 @@ public final class ManagedRows {
 
     byte[] effectOwner() {
         return emitter == null ? owner : emitter.entity();
+    }
+
+    /** The replica's share of the heap for tables on disk; 0 for a table in the heap, which needs no cache. */
+    long shareBytes() {
+        Backing disk = store.table().backing();
+        return disk == null ? 0 : disk.memory().equalShareBytes();
     }
 
     byte[] owner() {

@@ -8,16 +8,25 @@ import java.util.List;
 
 /**
  * Reads the rows of idempotency keys ahead of their deletion, so that many share one range scan. It is a cache of
- * consecutive positions without their replies, and takes about 8 KiB for UUIDs. Not thread-safe.
+ * consecutive positions without their replies, within a small part of the replica's share of the heap. Not thread-safe.
  */
 final class OldestKeys {
     private static final int ROWS_MAX = 64;
 
-    /** A scan ends once it has read this much, which also limits the heap for long keys. */
+    /** A scan ends once it has read this much. */
     private static final int BYTES_MAX = 16 << 10;
+
+    /** Even the smallest share reads this many. */
+    private static final int ROWS_MIN = 2;
+
+    private static final int PARTS_OF_SHARE = 16;
+
+    /** A record, a string and their references. */
+    private static final int ROW_OVERHEAD_BYTES = 96;
 
     private final ManagedRows rows;
     private final List<Stored> ahead = new ArrayList<>();
+    private long heapBytes;
 
     /**
      * What the deletion of a key needs from its row.
@@ -36,6 +45,10 @@ final class OldestKeys {
                     RowFormat.isSuperseded(row.value()));
         }
 
+        long heapBytes() {
+            return ROW_OVERHEAD_BYTES + 2L * key.length();
+        }
+
         long next() {
             return position + IdempotencyKeys.sizeOf(key);
         }
@@ -43,6 +56,10 @@ final class OldestKeys {
 
     OldestKeys(ManagedRows rows) {
         this.rows = rows;
+    }
+
+    long heapBytes() {
+        return heapBytes;
     }
 
     Stored at(long position) {
@@ -60,14 +77,17 @@ final class OldestKeys {
     /** The oldest row has been deleted, and these positions remain. Until then, nothing is read ahead. */
     void advance(long first, long end) {
         if (!ahead.isEmpty()) {
-            ahead.remove(0);
+            heapBytes -= ahead.remove(0).heapBytes();
         }
         if (ahead.isEmpty()) {
+            long heapBytesMax = rows.shareBytes() / PARTS_OF_SHARE;
             int[] bytes = {0};
             rows.scanRange(RowKind.KEY.key(first), RowKind.KEY.key(end), row -> {
-                ahead.add(Stored.of(row));
+                Stored key = Stored.of(row);
+                ahead.add(key);
+                heapBytes += key.heapBytes();
                 bytes[0] += row.value().length;
-                return ahead.size() < ROWS_MAX && bytes[0] < BYTES_MAX;
+                return ahead.size() < (heapBytes < heapBytesMax ? ROWS_MAX : ROWS_MIN) && bytes[0] < BYTES_MAX;
             });
         }
     }

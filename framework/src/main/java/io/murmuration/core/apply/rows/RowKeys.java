@@ -56,6 +56,11 @@ public final class RowKeys implements IdempotencyKeys {
         replyBytes = counters.replyBytes();
     }
 
+    /** The heap of the keys that have been read ahead of their deletion. */
+    public long cachedBytes() {
+        return oldest.heapBytes();
+    }
+
     public RowCounters.OfKeys counters() {
         return new RowCounters.OfKeys(first, end, retainedFrom, retainedSinceMillis, count, repliesFrom, replyBytes);
     }

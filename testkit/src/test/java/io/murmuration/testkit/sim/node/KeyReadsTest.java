@@ -2,7 +2,9 @@ package io.murmuration.testkit.sim.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.actor.table.ChangesBudget;
 import io.murmuration.actor.table.TableFiles;
+import io.murmuration.core.apply.rows.RowKeys;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
@@ -33,6 +35,7 @@ final class KeyReadsTest {
             .on(Add.class, (sum, add, meta) -> Applied.of(sum + 1))
             .retainingKeys(Duration.ofMillis(KEY_MILLIS))
             .build();
+    private final ChangesBudget budget = new ChangesBudget(256 << 10);
     private final List<String> leaderReads = new ArrayList<>();
     private final List<String> followerReads = new ArrayList<>();
     private final LoneLeader leader = replica(leaderReads);
@@ -44,7 +47,7 @@ final class KeyReadsTest {
 
     private LoneLeader replica(List<String> reads) {
         TableFiles files = recording(TableFiles.class, new SimDisk().tables().open(), reads);
-        LoneLeader replica = new LoneLeader(folds, FeatureLevel.LATEST, true, files);
+        LoneLeader replica = new LoneLeader(folds, FeatureLevel.LATEST, budget, files);
         replica.restart(folds);
         return replica;
     }
@@ -109,6 +112,22 @@ final class KeyReadsTest {
         assertThat(leaderReads).as("with its dry runs").hasSize(KEY_MILLIS + 2 * KEY_MILLIS / 64);
         assertThat(follower.view().keys()).isEqualTo(KEY_MILLIS + 1);
         assertApplied(3 * KEY_MILLIS);
+    }
+
+    @Test
+    void manyGroupsReadFewerKeysAhead() {
+        for (int groups = 2; groups < 16; groups++) {
+            budget.join();
+        }
+        long most = 0;
+        for (int n = 0; n < 200; n++) {
+            leader.pass(KEY_MILLIS / 100);
+            ask("k" + n);
+            most = Math.max(most, ((RowKeys) follower.machine.appliedState().managed().keys).cachedBytes());
+        }
+
+        assertThat(most).as("a sixteenth of 16 KiB, and one key").isBetween(1_024L, 1_130L);
+        assertApplied(200);
     }
 
     @Test

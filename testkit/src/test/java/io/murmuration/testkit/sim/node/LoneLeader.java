@@ -83,14 +83,12 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
     }
 
     LoneLeader(StateMachine<?> folds, int featureLevel, boolean onDisk, TableFiles files) {
+        this(folds, featureLevel, onDisk ? new ChangesBudget(CHANGES_BYTES) : null, files);
+    }
+
+    LoneLeader(StateMachine<?> folds, int featureLevel, ChangesBudget budget, TableFiles files) {
         snapshots = new TableSnapshots(
-                new TableSnapshots.Settings(
-                        folds.initial(),
-                        codec,
-                        onDisk ? new ChangesBudget(CHANGES_BYTES) : null,
-                        1 << 20,
-                        KEY_BYTES,
-                        rows -> {}),
+                new TableSnapshots.Settings(folds.initial(), codec, budget, 1 << 20, KEY_BYTES, rows -> {}),
                 this,
                 files,
                 Heap.UNLIMITED);
