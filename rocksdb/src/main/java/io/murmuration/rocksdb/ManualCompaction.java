@@ -24,7 +24,7 @@ import org.rocksdb.WriteOptions;
 /** Rewrites files of a database without their deleted and overwritten rows. Thread-safe. */
 final class ManualCompaction {
     /** No row has this key. */
-    private static final byte[] UNUSED_KEY = {-1, -1, -1};
+    static final byte[] UNUSED_KEY = {-1, -1, -1};
 
     /** RocksDB's default. */
     private static final int MANIFEST_GROWTH_PERCENT = 500;

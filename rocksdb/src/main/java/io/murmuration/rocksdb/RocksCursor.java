@@ -9,7 +9,7 @@ import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** Reads an iterator in one direction, and jumps over {@link EmptyRanges}. One thread at a time may use it. */
+/** Reads an iterator in one direction, and jumps over {@link EmptyRanges}. Thread-safe. */
 final class RocksCursor implements RowCursor {
     private final RocksDatabase database;
     private final RocksIterator iterator;
@@ -41,7 +41,7 @@ final class RocksCursor implements RowCursor {
     }
 
     @Override
-    public @Nullable Row next() {
+    public synchronized @Nullable Row next() {
         long start = System.nanoTime();
         if (descending) {
             stepDown();
@@ -93,8 +93,17 @@ final class RocksCursor implements RowCursor {
         }
     }
 
+    /** Continues in the database's current files and write buffer, and releases the earlier ones. */
+    synchronized void refresh() throws RocksDBException {
+        if (iterator.isOwningHandle()) {
+            iterator.refresh();
+            begun = false;
+        }
+    }
+
     @Override
-    public void close() {
+    public synchronized void close() {
+        database.forget(this);
         iterator.close();
         options.forEach(AbstractNativeReference::close);
     }

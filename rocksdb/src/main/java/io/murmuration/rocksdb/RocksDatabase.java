@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -56,6 +58,9 @@ final class RocksDatabase implements TableEngine.Database {
     private final Consumer<Boolean> intact;
     final long slowStepNanos;
     private final EmptyRanges empty = new EmptyRanges();
+    /** The scans that share the current write buffer, which must not grow under them. */
+    private final Set<RocksCursor> newScans = ConcurrentHashMap.newKeySet();
+
     private final LevelSizing levels = new LevelSizing();
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
     private final WriteOptions undelayed =
@@ -118,7 +123,7 @@ final class RocksDatabase implements TableEngine.Database {
     }
 
     @Override
-    public RowCursor cursor(byte[] from) {
+    public RocksCursor cursor(byte[] from) {
         synchronized (empty) {
             return new RocksCursor(
                     this,
@@ -128,6 +133,41 @@ final class RocksDatabase implements TableEngine.Database {
                     FAR_END,
                     false,
                     List.of());
+        }
+    }
+
+    @Override
+    public RowCursor scan(byte[] from) {
+        RocksCursor scan = cursor(from);
+        newScans.add(scan);
+        return scan;
+    }
+
+    void forget(RocksCursor closed) {
+        newScans.remove(closed);
+    }
+
+    /**
+     * An iterator keeps its write buffer even after a flush, so the scans move to an empty one, which is retired at
+     * once. A RocksDB snapshot would instead keep deleted rows in the live files, out of reach of sweeps and purges.
+     */
+    @Override
+    public void detachScans() {
+        List<RocksCursor> scans = List.copyOf(newScans);
+        scans.forEach(newScans::remove);
+        if (scans.isEmpty() || !sweeper.isAutomatic() || !buffers.fitOn(volume)) {
+            return;
+        }
+        try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
+            db.flush(waiting);
+            for (RocksCursor scan : scans) {
+                scan.refresh();
+            }
+            // A flush skips an empty buffer.
+            write(List.of(new Row(ManualCompaction.UNUSED_KEY, Row.DELETED)), true);
+            db.flush(waiting);
+        } catch (RocksDBException e) {
+            throw writeFailure(e);
         }
     }
 
@@ -169,8 +209,13 @@ final class RocksDatabase implements TableEngine.Database {
     }
 
     @Override
+    public long bufferedDeletionsMax() {
+        return property("rocksdb.num-deletes-active-mem-table") + property("rocksdb.num-deletes-imm-mem-tables");
+    }
+
+    @Override
     public boolean hasBufferRoom() {
-        return sweeper.isAutomatic() && buffers.haveRoom(volume);
+        return newScans.isEmpty() && sweeper.isAutomatic() && buffers.haveRoom(volume);
     }
 
     @Override

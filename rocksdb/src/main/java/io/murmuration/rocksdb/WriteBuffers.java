@@ -47,7 +47,11 @@ final class WriteBuffers implements AutoCloseable {
      * file for each write. The cache also counts the flushed buffers that cursors keep.
      */
     boolean haveRoom(TableVolume volume) {
-        return cache.getPinnedUsage() < bytesMax / 8 * 7 && volume.fits(bytesMax + volume.marginBytes());
+        return cache.getPinnedUsage() < bytesMax / 8 * 7 && fitOn(volume);
+    }
+
+    boolean fitOn(TableVolume volume) {
+        return volume.fits(bytesMax + volume.marginBytes());
     }
 
     @Override

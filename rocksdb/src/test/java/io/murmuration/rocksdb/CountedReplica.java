@@ -42,7 +42,7 @@ import java.util.function.UnaryOperator;
 final class CountedReplica implements LeaderPort, TableSnapshots.Heads, AutoCloseable {
     private static final UUID ID = new UUID(1, 1);
     private static final Peer SELF = new Peer("n1", ID);
-    private static final Set<String> READS = Set.of("get", "cursor", "range");
+    private static final Set<String> READS = Set.of("get", "cursor", "scan", "range");
 
     final Codec codec;
     final Queue<Payload> appended = new ArrayDeque<>();

@@ -85,6 +85,47 @@ final class WriteBuffersTest {
     }
 
     @Test
+    void scansKeepTheirRowsButNoBuffers() {
+        byte[] before = {0, 1};
+        table.write(List.of(new Row(before, KEY)));
+        List<RowCursor> scans = new ArrayList<>();
+        for (int scan = 0; scan < 8; scan++) {
+            List<Row> rows = row(3 * MIB + scan);
+            // A running compaction also pins some of the cache.
+            await().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(30)).until(() -> table.tryWrite(rows));
+            scans.add(table.scan(new byte[0]));
+            assertThat(scans.get(scan).next().key()).isEqualTo(before);
+            assertThat(table.tryWrite(row(1))).isFalse();
+
+            table.detachScans();
+            table.write(row(3 * MIB - 1));
+            table.checkpoint();
+        }
+
+        for (int scan = 0; scan < 8; scan++) {
+            assertThat(scans.get(scan).next().value().length).isEqualTo(3 * MIB + scan);
+            assertThat(scans.get(scan).next()).isNull();
+        }
+    }
+
+    @Test
+    void aScanThatHasEndedDelaysNoSpill() {
+        table.scan(KEY).close();
+
+        assertThat(table.tryWrite(row(1))).isTrue();
+    }
+
+    @Test
+    void deletionsAreBufferedUntilAFlush() {
+        table.tryWrite(row(0));
+        assertThat(table.bufferedDeletionsMax()).isOne();
+
+        table.checkpoint();
+
+        assertThat(table.bufferedDeletionsMax()).isZero();
+    }
+
+    @Test
     void nothingIsBufferedThatTheVolumeMightNotTake() {
         freeBytes = 16 * MIB;
 

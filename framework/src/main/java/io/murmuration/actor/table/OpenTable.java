@@ -92,6 +92,19 @@ final class OpenTable implements TableFiles.Table {
         return guarded(() -> database.range(from, until, descending));
     }
 
+    @Override
+    public RowCursor scan(byte[] from) {
+        return guarded(() -> database.scan(from));
+    }
+
+    @Override
+    public void detachScans() {
+        whileOpen(() -> {
+            database.detachScans();
+            return true;
+        });
+    }
+
     private RowCursor guarded(Supplier<RowCursor> opening) {
         return whileOpen(() -> {
             RowCursor rows = opening.get();
@@ -165,6 +178,11 @@ final class OpenTable implements TableFiles.Table {
             database.bufferedRows(each);
             return true;
         });
+    }
+
+    @Override
+    public long bufferedDeletionsMax() {
+        return whileOpen(database::bufferedDeletionsMax);
     }
 
     @Override

@@ -18,6 +18,17 @@ public interface RowStore extends AutoCloseable {
     /** Returns the rows from a key on, as they are now. It must not read the disk before its first row. */
     RowCursor cursor(byte[] from);
 
+    /**
+     * Like {@link #cursor}, for a reader that may take minutes. It may also show what is written before the next
+     * {@link #detachScans}, and {@link #tryWrite} may refuse until then.
+     */
+    default RowCursor scan(byte[] from) {
+        return cursor(from);
+    }
+
+    /** Fixes the rows of new scans, so that they keep no write buffer in memory. It may block. */
+    default void detachScans() {}
+
     /** Like {@link #cursor}, for the rows before a higher key, in either order. */
     RowCursor range(byte[] from, byte[] until, boolean descending);
 
@@ -29,6 +40,11 @@ public interface RowStore extends AutoCloseable {
 
     /** Passes on the live rows that are in no file yet. */
     void bufferedRows(Consumer<Row> each);
+
+    /** At most this many deletions are in no file yet. */
+    default long bufferedDeletionsMax() {
+        return Long.MAX_VALUE;
+    }
 
     /**
      * Rewrites its files without deleted and overwritten rows, while other threads read and write.

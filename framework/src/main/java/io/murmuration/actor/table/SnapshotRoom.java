@@ -2,7 +2,9 @@ package io.murmuration.actor.table;
 
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.table.Row;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.zip.Deflater;
 
 /** Refuses the snapshot of a table on disk before it writes, because a write without space stops the replica. */
@@ -26,7 +28,7 @@ final class SnapshotRoom {
                     null);
         }
         long room = files.freeBytes() - METADATA_BYTES;
-        if (canWait && room < table.changesBytes() + disk.spilledBytes() && room < compressedBytes(table, disk)) {
+        if (canWait && room < table.changesBytes() + disk.spilledBytes() && room < neededBytes(table, disk)) {
             throw noSpace();
         }
     }
@@ -37,11 +39,16 @@ final class SnapshotRoom {
     }
 
     /** It errs on the low side, because only a snapshot lets deletions free space. */
-    private static long compressedBytes(RowTable table, WorkingTable disk) {
+    private static long neededBytes(RowTable table, WorkingTable disk) {
+        return compressedBytes(each -> disk.unflushedRows(table, each), false) + disk.spilledDeletionBytes();
+    }
+
+    /** Unless it is {@code exact}, it omits the last block, so that a few rows count as nothing. */
+    static long compressedBytes(Consumer<Consumer<Row>> rows, boolean exact) {
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
         byte[] discarded = new byte[8 << 10];
         try {
-            disk.unflushedRows(table, row -> {
+            rows.accept(row -> {
                 for (byte[] part : new byte[][] {row.key(), row.value()}) {
                     deflater.setInput(part);
                     while (!deflater.needsInput()) {
@@ -49,6 +56,10 @@ final class SnapshotRoom {
                     }
                 }
             });
+            deflater.finish();
+            while (exact && !deflater.finished()) {
+                deflater.deflate(discarded);
+            }
             return deflater.getBytesWritten();
         } finally {
             deflater.end();

@@ -36,6 +36,7 @@ final class WorkingTable implements Backing {
     private final Consumer<WorkingTable> earlierCloser;
     private final List<Row> batch = new ArrayList<>();
     private final RewriteSample rewrites = new RewriteSample();
+    private final SpilledDeletions deletions = new SpilledDeletions();
     private int batchBytes;
     private boolean closed;
 
@@ -99,6 +100,11 @@ final class WorkingTable implements Backing {
         requireIntact();
         writingIndex = Math.max(writingIndex, changed.index());
         watched(() -> {
+            TableFiles.Table open = table;
+            if (open != null) {
+                // Since a scan began, only changes that its own table holds have been written.
+                open.detachScans();
+            }
             changed.changesAfter(writtenIndex, this::add);
             return writeBatch();
         });
@@ -128,6 +134,7 @@ final class WorkingTable implements Backing {
             bytes += BUFFERED_ROW_BYTES + row.key().length + row.value().length;
         }
         spilledBytes.addAndGet(bytes);
+        deletions.add(rows);
         // The engine may flush this growth. Shrinkage counts only from its snapshot on, when a sweep can follow.
         holds(Math.max(writtenRowBytes, changed.rowBytes()));
         writtenIndex = writingIndex;
@@ -166,6 +173,12 @@ final class WorkingTable implements Backing {
         }
     }
 
+    /** Estimates what the spilled deletions would add to the files. */
+    long spilledDeletionBytes() {
+        TableFiles.Table open = table;
+        return open == null ? 0 : deletions.bytesOf(open.bufferedDeletionsMax());
+    }
+
     /** Records the size of the rows that have been opened, imported or written. */
     void holds(long rowBytes) {
         Objects.requireNonNull(table).holds(rowBytes);
@@ -200,6 +213,7 @@ final class WorkingTable implements Backing {
             String name = written.checkpoint();
             imported = false;
             spilledBytes.set(0);
+            deletions.flushed();
             diskBytes = written.diskBytes();
             return name;
         });
@@ -272,7 +286,7 @@ final class WorkingTable implements Backing {
     @Override
     public RowCursor unwatchedCursor(byte[] from) {
         TableFiles.Table open = table;
-        return open == null ? RowCursor.EMPTY : observed(AppliedIndex.hiddenIn(open.cursor(from)), damage::report);
+        return open == null ? RowCursor.EMPTY : observed(AppliedIndex.hiddenIn(open.scan(from)), damage::report);
     }
 
     @Override

@@ -22,6 +22,9 @@ final class SpillMutants {
                 Mutant.of("spilled rows need no room", SOURCE, "a flush fills the volume")
                         .patch("actor/table/SnapshotRoom.java", "+ disk.spilledBytes()", "")
                         .caughtByUnitTest(TEST + "aSnapshotBeginsOnlyIfItsSpilledRowsFit"),
+                Mutant.of("spilled deletions need no room", SOURCE, "a flush fills the volume")
+                        .patch(WORKING, "deletions.add(rows);", "")
+                        .caughtByUnitTest(TEST + "aSnapshotBeginsOnlyIfItsSpilledDeletionsFit"),
                 Mutant.of("spilled rows get one attempt", SOURCE, "an idle replica never frees space")
                         .patch(POLICY, "mayRequest |= idle;", "")
                         .caughtByUnitTest(TEST + "anIdleReplicaRetriesARefusedSnapshotLessAndLessOften"),

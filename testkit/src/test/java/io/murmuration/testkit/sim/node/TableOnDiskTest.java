@@ -73,7 +73,8 @@ final class TableOnDiskTest {
     private final StateMachine<Entities<Integer>> folds = Entities.startingFrom(0, Put.class, Put::key)
             .on(Put.class, (value, put, meta) -> {
                 folded++;
-                return Applied.of(put.value());
+                Applied<Integer, Void> applied = Applied.of(put.value());
+                return put.value() == Integer.MIN_VALUE ? applied.delete() : applied;
             })
             .build();
     private final SimCodec codec = new SimCodec(null, List.of(), true);
@@ -614,6 +615,33 @@ final class TableOnDiskTest {
         assertThatThrownBy(replica::endSnapshot).hasMessageContaining("remove other files");
 
         freeBytes = (256 + 350) << 10;
+        replica.endSnapshot();
+    }
+
+    @Test
+    void aSnapshotBeginsOnlyIfItsSpilledDeletionsFit() {
+        Spilling replica = new Spilling();
+        Random random = new Random(1);
+        byte[] noise = new byte[135];
+        List<String> keys = new ArrayList<>();
+        while (replica.spilledBytes() < 400 << 10) {
+            random.nextBytes(noise);
+            keys.add(Base64.getEncoder().encodeToString(noise));
+            replica.change(keys.get(keys.size() - 1));
+        }
+        replica.takes(replica.machine.snapshotNow());
+        replica.endSnapshot();
+        for (String key : keys.subList(0, 1_000)) {
+            replica.machine.committed(
+                    List.of(put(replica.machine.applied().index() + 1, key, Integer.MIN_VALUE)), false);
+        }
+        assertThat(replica.table().size()).isEqualTo(keys.size() - 999);
+        assertThat(replica.takes(replica.machine.snapshotNow())).isTrue();
+
+        freeBytes = (256 + 100) << 10;
+        assertThatThrownBy(replica::endSnapshot).hasMessageContaining("remove other files");
+
+        freeBytes = (256 + 150) << 10;
         replica.endSnapshot();
     }
 
