@@ -281,6 +281,7 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
                 rows.await(request, sender);
                 scoped.add(new Action.Emit(emit.key(), request));
             } else if (action instanceof Action.Publish published) {
+                kinds.partitions().requirePublishable(key, published.key(), rows.table());
                 scoped.add(published.key().isEmpty() ? new Action.Publish(key, published.event()) : published);
             } else if (action instanceof Action.Emit) {
                 scoped.add(action);

@@ -24,7 +24,8 @@ public interface Rows {
     <T> Optional<T> find(Table<T> table, String key);
 
     /**
-     * {@return the first of this entity's rows in a range}
+     * {@return the first of this entity's rows in a range} A range {@linkplain RowRange#in in its partition} spans all
+     * entities there, and may be of any kind.
      *
      * @param range a range of a table of this entity's kind, or of one of that table's indices
      * @param <T> the type of a row

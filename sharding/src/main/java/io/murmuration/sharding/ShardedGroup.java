@@ -8,6 +8,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.spi.EntitySchema;
@@ -48,6 +49,7 @@ public final class ShardedGroup<S> {
     /** The version of the hash that maps keys to shards. A service keeps the one that it was created with. */
     public static final int KEY_HASH_VERSION = 1;
 
+    private static final int GROUP_NAME_LENGTH_MAX = 64;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,48}");
 
     private final Group<S> group;
@@ -72,6 +74,16 @@ public final class ShardedGroup<S> {
         this.role = role;
         this.byEntityKey = byEntityKey;
         this.partitions = Partitions.of(group.machine());
+        EntityState<?> entities = EntityState.in(machine().initial());
+        require(
+                entities == null
+                        || partitions.isDeclared()
+                        || !Kinds.of(entities.schema()).hasCalls(),
+                "The machine of " + name() + " has calls, which cannot reach another shard. Add .partitionedAt(...) and"
+                        + " use ShardedGroup.of(name, machine, settings), or run it as one Group.");
+        require(
+                groupName(shards() - 1).length() <= GROUP_NAME_LENGTH_MAX,
+                "The service name " + name() + " is too long for so many partitioned shards; use up to 46 characters.");
     }
 
     /**
@@ -85,10 +97,25 @@ public final class ShardedGroup<S> {
      * @param <S> the type of one shard's state
      * @param <C> the type of the commands
      * @return the definition
-     * @throws IllegalArgumentException if the name is invalid, or the machine has a command of another type
+     * @throws IllegalArgumentException if the name is invalid, or the machine has partitions, calls or a command of
+     *     another type
      * @since 0.3.0
      */
     public static <S, C> ShardedGroup<S> of(
+            String name,
+            StateMachine<S> machine,
+            Class<C> commands,
+            Function<? super C, String> key,
+            ShardSettings settings) {
+        require(
+                !(machine.initial() instanceof EntityState<?>
+                        && Partitions.of(machine).isDeclared()),
+                "The machine of " + name + " has partitions, which a key function of its own could split."
+                        + " Use ShardedGroup.of(name, machine, settings).");
+        return routedBy(name, machine, commands, key, settings);
+    }
+
+    private static <S, C> ShardedGroup<S> routedBy(
             String name,
             StateMachine<S> machine,
             Class<C> commands,
@@ -115,21 +142,22 @@ public final class ShardedGroup<S> {
     }
 
     /**
-     * Defines a service of entities. Its commands, and its queries of one entity, are routed by the entity's key.
+     * Defines a service of entities. Its commands, and its queries of one entity, are routed by the entity's key, or by
+     * that key's partition if the machine has partitions.
      *
      * @param name the service's name, as for the other factory
      * @param machine the machine that would also run as one group
      * @param settings the number of shards, and of replicas of each
      * @param <E> the type of an entity
      * @return the definition
-     * @throws IllegalArgumentException if the name is invalid
+     * @throws IllegalArgumentException if the name is invalid, or the machine has calls but no partitions
      * @since 0.3.0
      */
     public static <E> ShardedGroup<Entities<E>> of(
             String name, StateMachine<Entities<E>> machine, ShardSettings settings) {
         EntitySchema<?> schema =
                 Objects.requireNonNull(EntityState.in(machine.initial())).schema();
-        ShardedGroup<Entities<E>> service = of(name, machine, schema.commands(), schema.commandKey(), settings);
+        ShardedGroup<Entities<E>> service = routedBy(name, machine, schema.commands(), schema.commandKey(), settings);
         Map<Class<?>, Function<Object, String>> keys = new HashMap<>(service.keys);
         keys.putAll(schema.queryKeys());
         return new ShardedGroup<>(service.group, service.commands, keys, settings, null, true);
@@ -154,7 +182,7 @@ public final class ShardedGroup<S> {
 
     /**
      * Sets the key function of queries. A query without one can only be sent to {@linkplain ShardedService#queryAll all
-     * shards}. A query that reads a page of entities needs none, and reads all shards even if it has one.
+     * shards}. A query that reads a page of entities needs none, and ignores it.
      *
      * @param queries a query's class, or a sealed interface of several
      * @param key returns a query's key
@@ -252,7 +280,7 @@ public final class ShardedGroup<S> {
      *
      * @param machine a state machine with the same commands, queries and effects
      * @return a copy of this definition with the machine
-     * @throws IllegalArgumentException if its types differ
+     * @throws IllegalArgumentException if its types or partitions differ
      * @since 0.3.0
      */
     public ShardedGroup<S> withMachine(StateMachine<S> machine) {
@@ -264,6 +292,10 @@ public final class ShardedGroup<S> {
                                 .effects()
                                 .equals(machine().options().effects()),
                 "The machine has other commands, queries or effects than that of " + name()
+                        + "; define a new service.");
+        require(
+                Partitions.of(machine).equals(partitions),
+                "The machine has " + Partitions.of(machine) + ", but " + name() + " has " + partitions
                         + "; define a new service.");
         Group<S> replaced = new Group<>(name(), machine, handlers(), delivery());
         return new ShardedGroup<>(replaced, commands, keys, settings, role, byEntityKey);
@@ -383,13 +415,14 @@ public final class ShardedGroup<S> {
 
     /**
      * Returns the name of a shard's group, such as {@code bank-3-of-12}. It contains the number of shards, so that a
-     * node with another number can never reach the wrong shard.
+     * node with another number can never reach the wrong shard. For the same reason it ends with the code of any
+     * partition separator, as in {@code bank-3-of-12-p2f}.
      *
      * @param shard the shard's number, from 0
      * @return the name under which status, metrics and the console list the shard
      */
     public String groupName(int shard) {
-        return name() + "-" + Objects.checkIndex(shard, shards()) + "-of-" + shards();
+        return name() + "-" + Objects.checkIndex(shard, shards()) + "-of-" + shards() + partitions.suffix();
     }
 
     /** {@return the name of the group that holds the placement map, such as {@code bank-placement}} */

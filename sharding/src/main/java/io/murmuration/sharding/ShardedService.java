@@ -48,9 +48,9 @@ public interface ShardedService extends GroupClient {
      * it, and are also served while the placement group is unavailable.
      *
      * @return a stage that fails with an {@link IllegalStateException} if the service was created with another number
-     *     of shards, replication factor or key hash, or is stopped on this node first. It also fails if this node's
-     *     release cannot use the stored data of one of its replicas, or while a restored group of this name has not
-     *     been started
+     *     of shards, replication factor, partition rule or key hash, or is stopped on this node first. It also fails if
+     *     this node's release cannot use the stored data of one of its replicas, or while a restored group of this name
+     *     has not been started
      */
     @Override
     CompletionStage<Void> ready();

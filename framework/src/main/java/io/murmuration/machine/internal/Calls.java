@@ -154,8 +154,11 @@ public final class Calls {
         }
         KeyRange range = function.range().apply(query);
         List<Page.Entry<Object>> entries = new ArrayList<>();
-        Optional<String> next =
-                function.source().apply(query).scan(rows.state(), range, rows.filling(entries, range.limit()));
+        PageSource source = function.source().apply(query);
+        Cells cells = (Cells) rows.table();
+        Catalog.requireTrusted(cells, rows.kinds.indexId(source.index()));
+        Optional<String> next = new PageScan(source, rows.kinds, cells, range, rows.filling(entries, range.limit()))
+                .acrossWithoutGaps(() -> rows.countRead(0));
         if (entries.isEmpty()) {
             rows.countRead(0);
         }

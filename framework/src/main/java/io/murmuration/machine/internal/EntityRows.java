@@ -213,23 +213,23 @@ public final class EntityRows implements Rows {
         return guarded(() -> {
             RangeSpec<T> spec = RangeSpec.of(range);
             PageSource source = spec.source();
-            if (source.table().isEmpty()) {
-                throw Refusals.of("The index " + source.index() + " spans entities. Read it with pagingRows.");
-            }
-            Relation table = own(source.table());
+            Relation table = ownTableOf(source);
+            String owner = table == null ? null : entity;
             if (meta == null || cells().isDryRun()) {
-                Catalog.requireTrusted(cells(), source.index());
+                Catalog.requireTrusted(cells(), kinds.indexId(source.index()));
             }
             List<Page.Entry<T>> entries = new ArrayList<>();
             PageSource.Visitor filler = filling(entries, spec.positions().limit());
-            KeyRange positions = meta == null ? spec.checkedPositions(entity) : spec.positions();
-            Optional<String> next =
-                    new PageScan(source, kinds, cells(), positions, filler).within(table, entity, generation(table));
+            KeyRange positions = meta == null ? spec.checkedPositions(owner) : spec.positions();
+            PageScan scan = new PageScan(source, kinds, cells(), positions, filler);
+            Optional<String> next = table == null
+                    ? scan.acrossWithoutGaps(() -> countRead(0))
+                    : scan.within(table, entity, generation(table));
             if (entries.isEmpty()) {
                 countRead(0);
             }
             Page<T> page = new Page<>(entries, next);
-            return meta == null ? spec.answerOf(page, entity) : spec.rowsOf(page, entity);
+            return meta == null ? spec.answerOf(page, owner) : spec.rowsOf(page, owner);
         });
     }
 
@@ -247,16 +247,33 @@ public final class EntityRows implements Rows {
         };
     }
 
+    /** Checks that this entity may read a range. Returns null if that spans the entities of its partition. */
+    private @Nullable Relation ownTableOf(PageSource source) {
+        String partition = source.partition();
+        if (partition != null) {
+            kinds.partitions().requireReadable(entity, partition);
+            if (!source.table().isEmpty()) {
+                cells().requireOnAllMembers(kinds.table(source.table()).name());
+            }
+            return null;
+        }
+        if (source.table().isEmpty()) {
+            throw Refusals.of("The index " + source.index() + " spans entities. Read it with pagingRows"
+                    + (kinds.partitions().isDeclared() ? ", or add .in(partition) to the range." : "."));
+        }
+        return own(source.table());
+    }
+
     @Override
     public boolean isComplete(Index<?, ?> index) {
         return guarded(() -> {
-            IndexSpec<?, ?> spec = (IndexSpec<?, ?>) index;
+            String id = kinds.indexId(((IndexSpec<?, ?>) index).id);
             countRead(0);
-            Relation relation = kinds.relationOfIndex(spec.id);
-            return Catalog.read(cells(), relation).isComplete(spec.id, relation, cells())
+            Relation relation = kinds.relationOfIndex(id);
+            return Catalog.read(cells(), relation).isComplete(id, relation, cells())
                     && (meta != null
-                            || !(cells().rules().mismatched().contains(spec.id)
-                                    || cells().cell(Space.STALE.key(spec.id)).exists()));
+                            || !(cells().rules().mismatched().contains(id)
+                                    || cells().cell(Space.STALE.key(id)).exists()));
         });
     }
 

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 public final class IndexSpec<T, V> implements Index<T, V> {
     private static final byte[] OPEN = {};
 
+    /** Ends the id of an index per partition, until a machine appends its rule. */
+    static final String PER_PARTITION = "+";
+
     /** Empty for an index of entities. */
     final String table;
 
@@ -21,13 +24,19 @@ public final class IndexSpec<T, V> implements Index<T, V> {
     final int added;
     final int removed;
 
-    /** The stored name. It includes the version, so that an index can replace one of the same name. */
+    /**
+     * The stored name. It includes the version and the partition rule, so that an index can replace one of the same
+     * name.
+     */
     final String id;
 
     private final String name;
     private final Function<? super T, ? extends @Nullable V> function;
     private final byte[] shared;
     private final byte[] own;
+
+    /** Null unless it is per partition. It has a separator only in the copy that a machine holds. */
+    private final @Nullable Partitions partitions;
 
     /** An index that exists from one machine version to before another. */
     public IndexSpec(
@@ -37,6 +46,17 @@ public final class IndexSpec<T, V> implements Index<T, V> {
             Function<? super T, ? extends @Nullable V> function,
             int added,
             int removed) {
+        this(table, name, type, function, added, removed, null);
+    }
+
+    private IndexSpec(
+            String table,
+            String name,
+            Class<T> type,
+            Function<? super T, ? extends @Nullable V> function,
+            int added,
+            int removed,
+            @Nullable Partitions partitions) {
         Kinds.requireName("index", name);
         if (added < 0 || removed <= added) {
             throw new IllegalArgumentException(
@@ -48,19 +68,49 @@ public final class IndexSpec<T, V> implements Index<T, V> {
         this.function = Objects.requireNonNull(function);
         this.added = added;
         this.removed = removed;
-        this.id = (table.isEmpty() ? "" : table + ".") + name + (added == 0 ? "" : "@" + added);
+        this.partitions = partitions;
+        this.id = (table.isEmpty() ? "" : table + ".")
+                + name
+                + (added == 0 ? "" : "@" + added)
+                + (partitions == null ? "" : PER_PARTITION + (partitions.isDeclared() ? partitions.code() : ""));
         this.shared = Space.SHARED_INDEX.key(id);
         this.own = Space.OWN_INDEX.key(id);
     }
 
     @Override
     public Index<T, V> addedIn(int version) {
-        return new IndexSpec<>(table, name, type, function, version, removed);
+        return new IndexSpec<>(table, name, type, function, version, removed, partitions);
     }
 
     @Override
     public Index<T, V> removedIn(int version) {
-        return new IndexSpec<>(table, name, type, function, added, version);
+        return new IndexSpec<>(table, name, type, function, added, version, partitions);
+    }
+
+    @Override
+    public Index<T, V> perPartition() {
+        return new IndexSpec<>(table, name, type, function, added, removed, Partitions.NONE);
+    }
+
+    /** This index in a machine with a partition rule. */
+    IndexSpec<T, V> under(Partitions rule) {
+        if (partitions == null) {
+            return this;
+        }
+        if (!rule.isDeclared()) {
+            throw new IllegalArgumentException("The index " + name + " is per partition, but the machine has no"
+                    + " partitions. Add .partitionedAt(...) to the builder of the first kind.");
+        }
+        return new IndexSpec<>(table, name, type, function, added, removed, rule);
+    }
+
+    boolean isPerPartition() {
+        return partitions != null;
+    }
+
+    /** What precedes the value in the entries of a key's partition. No such prefix begins with another. */
+    byte[] prefixOf(String key) {
+        return partitions == null ? OPEN : CellKeys.escaped(CellKeys.part(partitions.ofKey(key)));
     }
 
     @Override
@@ -155,6 +205,9 @@ public final class IndexSpec<T, V> implements Index<T, V> {
         }
         byte[] value = CellKeys.part(sortKey);
         byte[] names = CellKeys.ownerParts(cell);
+        if (isPerPartition()) {
+            value = CellKeys.join(prefixOf(CellKeys.parts(names, 0).get(0)), value);
+        }
         byte[] first = CellKeys.join(shared, value, names);
         if (table.isEmpty()) {
             return List.of(first);

@@ -73,6 +73,22 @@ public final class Kind {
         }
     }
 
+    /** A kind in a machine with a partition rule, which its own builder does not know. */
+    Kind(Kind declared, Partitions rule) {
+        this.name = declared.name;
+        this.initial = declared.initial;
+        this.commands = declared.commands;
+        this.key = declared.key;
+        this.answers = declared.answers;
+        this.dropping = declared.dropping;
+        this.indices = declared.indices.stream()
+                .<IndexSpec<?, ?>>map(index -> index.under(rule))
+                .toList();
+        this.entities = declared.entities.with(indices);
+        this.tables = declared.tables.stream().map(table -> table.with(indices)).toList();
+        aliases.putAll(declared.aliases);
+    }
+
     /** The stored name. */
     public String name() {
         return name;

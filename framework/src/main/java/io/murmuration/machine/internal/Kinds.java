@@ -44,9 +44,9 @@ public final class Kinds implements Function<Object, String> {
         this.targets = targets;
         this.partitions = partitions;
         this.version = version;
-        this.all = List.copyOf(all);
+        this.all = all.stream().map(kind -> new Kind(kind, partitions)).toList();
         Map<String, Kind> names = new HashMap<>();
-        for (Kind kind : all) {
+        for (Kind kind : this.all) {
             addOnce(names, "kind", kind.name(), kind);
             kind.tables.forEach(table -> addOnce(tables, "table", table.name(), table));
             kind.indices.forEach(index ->
@@ -220,10 +220,19 @@ public final class Kinds implements Function<Object, String> {
         return storedNames.getOrDefault(relation, relation);
     }
 
-    /** The id of an index, given one that may begin with the current name of its table. */
+    /** The id of an index, given one that may begin with the current name of its table, or lack the partition rule. */
     public String storedIndex(String id) {
         int dot = id.indexOf('.');
-        return dot < 0 ? id : storedName(id.substring(0, dot)) + id.substring(dot);
+        String stored = dot < 0 ? id : storedName(id.substring(0, dot)) + id.substring(dot);
+        String partitioned = indexId(stored + IndexSpec.PER_PARTITION);
+        return !byIndex.containsKey(stored) && byIndex.containsKey(partitioned) ? partitioned : stored;
+    }
+
+    /** The stored id of an index, given the id in the application's constant or in a range of that. */
+    String indexId(String declared) {
+        return partitions.isDeclared() && declared.endsWith(IndexSpec.PER_PARTITION)
+                ? declared + partitions.code()
+                : declared;
     }
 
     /** The stored names of the relations that this release asks to delete. */

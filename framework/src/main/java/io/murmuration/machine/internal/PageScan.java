@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** One scan of a {@link PageSource}. It checks each entry of an index against its row. Not thread-safe. */
 final class PageScan {
@@ -26,6 +27,7 @@ final class PageScan {
     private final PageSource.Visitor visitor;
     private Optional<String> next = Optional.empty();
     private int skipped;
+    private @Nullable Runnable skipCounter;
 
     PageScan(PageSource source, Kinds kinds, Cells cells, KeyRange range, PageSource.Visitor visitor) {
         this.source = source;
@@ -36,15 +38,24 @@ final class PageScan {
     }
 
     Optional<String> acrossEntities() {
+        Catalog.requireTrusted(cells, kinds.indexId(source.index()));
+        return across();
+    }
+
+    /**
+     * Scans across entities for the fold or query of one. It never ends among deleted rows, because a fold would take
+     * the empty page for proof that a value is unused. Instead it reports each of them to a counter, which throws at
+     * its limit.
+     */
+    Optional<String> acrossWithoutGaps(Runnable counter) {
+        skipCounter = counter;
+        return across();
+    }
+
+    private Optional<String> across() {
         String table = source.table();
         if (!source.index().isEmpty()) {
-            Relation relation = kinds.relationOfIndex(source.index());
-            Catalog.requireTrusted(cells, source.index());
-            IndexSpec<?, ?> index = Catalog.requireComplete(cells, relation, source.index());
-            return scan(
-                    Space.SHARED_INDEX.key(index.id),
-                    deleted(2),
-                    entry -> rowOf(index, entry, relation.keyOf(entry.key())));
+            return acrossIndex();
         }
         if (table.isEmpty()) {
             String kind = kinds.named(source.kind()).name();
@@ -58,16 +69,53 @@ final class PageScan {
             throw Refusals.of("The keys of the table " + table
                     + " are ordered only within an entity. Use answeringRows, or an index.");
         }
-        return scan(kinds.table(table).from(), deleted(1), row -> row);
+        byte[] rows = kinds.table(table).from();
+        String partition = source.partition();
+        if (partition == null) {
+            return scan(rows, deleted(1), row -> row);
+        }
+        // The keys of other partitions, such as acme-2/x, lie between acme and acme/x.
+        byte[] bare = CellKeys.join(rows, CellKeys.part(kinds.partitions().checked(partition)));
+        byte[] others = CellKeys.join(
+                rows,
+                CellKeys.escaped(CellKeys.utf8(partition + kinds.partitions().separator())));
+        for (byte[] from : source.descending() ? List.of(others, bare) : List.of(bare, others)) {
+            if (scan(rows, from, CellKeys.endOf(from), deleted(1), row -> row).isPresent()) {
+                break;
+            }
+        }
+        return next;
+    }
+
+    /** The positions within a partition omit its prefix, so none can lead out of it. */
+    private Optional<String> acrossIndex() {
+        String id = kinds.indexId(source.index());
+        Relation relation = kinds.relationOfIndex(id);
+        IndexSpec<?, ?> index = Catalog.requireComplete(cells, relation, id);
+        byte[] prefix = Space.SHARED_INDEX.key(id);
+        String partition = source.partition();
+        if (partition != null) {
+            prefix = CellKeys.join(prefix, index.prefixOf(kinds.partitions().checked(partition)));
+            if (!index.isPerPartition()) {
+                throw Refusals.of("The index " + id + " spans partitions. Add .perPartition() to it.");
+            }
+        } else if (index.isPerPartition()
+                && !(source.from().isEmpty() && source.until().isEmpty())) {
+            throw Refusals.of("The values of the index " + id
+                    + " are ordered only within a partition. Add .in(partition) to the range.");
+        }
+        return scan(prefix, deleted(2), entry -> rowOf(index, entry, relation.keyOf(entry.key())));
     }
 
     Optional<String> within(Relation table, String entity, String generation) {
         if (source.index().isEmpty()) {
             return scan(Space.ROW.key(table.name(), entity, generation), any -> false, row -> row);
         }
-        IndexSpec<?, ?> index = Catalog.requireComplete(cells, kinds.relationOfIndex(source.index()), source.index());
+        String id = kinds.indexId(source.index());
+        IndexSpec<?, ?> index = Catalog.requireComplete(cells, kinds.relationOfIndex(id), id);
+        byte[] entries = Space.OWN_INDEX.key(id, entity, generation);
         return scan(
-                Space.OWN_INDEX.key(index.id, entity, generation),
+                index.isPerPartition() ? CellKeys.join(entries, index.prefixOf(entity)) : entries,
                 any -> false,
                 entry -> rowOf(
                         index,
@@ -96,6 +144,11 @@ final class PageScan {
         byte[] until = source.until().isEmpty()
                 ? CellKeys.endOf(prefix)
                 : CellKeys.join(prefix, HexFormat.of().parseHex(source.until()));
+        return scan(prefix, from, until, deleted, rowOf);
+    }
+
+    private Optional<String> scan(
+            byte[] prefix, byte[] from, byte[] until, Predicate<Cell> deleted, UnaryOperator<Cell> rowOf) {
         if (!range.from().isEmpty()) {
             byte[] start = CellKeys.join(prefix, source.suffixAt(range.from()));
             if (source.descending() && Arrays.compareUnsigned(start, until) < 0) {
@@ -117,6 +170,10 @@ final class PageScan {
     }
 
     private boolean skip(String position) {
+        if (skipCounter != null) {
+            skipCounter.run();
+            return true;
+        }
         return ++skipped <= kinds.batches().skipped() || endAt(position);
     }
 

@@ -5,7 +5,11 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.spi.EntitySchema;
 import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.spi.EntityTable;
+import java.util.HexFormat;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 public record Partitions(char separator) {
     /** The rule of a machine without partitions. */
     public static final Partitions NONE = new Partitions('\0');
+
+    /** Matches any {@link #suffix}, and captures nothing. */
+    public static final String SUFFIX = "(?:-p[2-7][0-9a-f])?";
+
+    private static final Pattern SHARD = Pattern.compile(".+-[0-9]+-of-[0-9]+-p([2-7][0-9a-f])");
 
     /** The rule with a separator, which it checks. */
     public static Partitions at(char separator) {
@@ -33,6 +42,12 @@ public record Partitions(char separator) {
     public static Partitions of(StateMachine<?> machine) {
         EntityState<?> entities = EntityState.in(machine.initial());
         return entities == null ? NONE : Kinds.of(entities.schema()).partitions();
+    }
+
+    /** The rule in the name of a shard's group. */
+    public static Partitions ofGroup(String group) {
+        Matcher name = SHARD.matcher(group);
+        return name.matches() ? new Partitions((char) HexFormat.fromHexDigits(name.group(1))) : NONE;
     }
 
     /**
@@ -64,6 +79,16 @@ public record Partitions(char separator) {
         return separator != 0;
     }
 
+    /** Ends the names of the shards' groups, so that a node with another rule can neither open nor reach them. */
+    public String suffix() {
+        return isDeclared() ? "-p" + code() : "";
+    }
+
+    /** Stands for the rule in stored names. */
+    String code() {
+        return Integer.toHexString(separator);
+    }
+
     /** The partition of a key. Without partitions it is the key, so a shard is always chosen by this. */
     public String ofKey(String key) {
         int end = isDeclared() ? key.indexOf(separator) : -1;
@@ -78,6 +103,30 @@ public record Partitions(char separator) {
     /** Whether two keys are in different partitions, which is never so without partitions. */
     public boolean separates(String key, String other) {
         return isDeclared() && !ofKey(key).equals(ofKey(other));
+    }
+
+    /** Refuses an event under a key of another partition, whose readers would receive it. */
+    public void requirePublishable(String entity, String key, EntityTable table) {
+        if (key.isEmpty() || !separates(entity, key)) {
+            return;
+        }
+        String why = "The entity " + entity + " publishes an event under the key " + key
+                + ", which is in another partition. Omit the key, or begin it with " + ofKey(entity) + separator + ".";
+        if (FoldRules.of(table).keepsWork()) {
+            throw Refusals.ofInput(why, null);
+        }
+        // Without logged results, a replay folds entries from before the machine had partitions.
+        if (((Cells) table).isDryRun()) {
+            throw Refusals.of(why);
+        }
+    }
+
+    /** Refuses a range that a fold or query of an entity must not read, even if both are in one shard. */
+    void requireReadable(String entity, String partition) {
+        if (!checked(partition).equals(ofKey(entity))) {
+            throw Refusals.ofRange("The entity " + entity + " cannot read the partition " + partition
+                    + ". Name its own partition, or send a request to an entity of the other.");
+        }
     }
 
     /** Like {@link #ofRequest}, but null for any query that reads no page. */

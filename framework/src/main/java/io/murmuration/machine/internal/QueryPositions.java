@@ -9,8 +9,8 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tags the positions that queries return with their table, index, direction and entity, and refuses those of other
- * lists. The tag omits the bounds, because a caller may move them between pages.
+ * Tags the positions that queries return with their table, index, direction and entity or partition, and refuses those
+ * of other lists. The tag omits the bounds, because a caller may move them between pages.
  *
  * <p>Folds must replay unchanged, so they neither add nor check tags, and nor does release 0.4.0. Both can continue at
  * a tagged position, because it sorts between its row and the previous one: a row's position ends with a key in UTF-8
@@ -61,6 +61,10 @@ record QueryPositions(PageSource source, @Nullable String owner) {
         list.update(CellKeys.part(source.table()));
         list.update(CellKeys.part(source.index()));
         list.update(CellKeys.part(Objects.requireNonNullElse(owner, "")));
+        String partition = source.partition();
+        if (partition != null) {
+            list.update(CellKeys.part(partition));
+        }
         return ByteBuffer.allocate(TAG_BYTES)
                 .put((byte) 0xFF)
                 .putInt((int) list.getValue())

@@ -1,6 +1,7 @@
 package io.murmuration.machine.internal;
 
 import io.murmuration.machine.KeyRange;
+import io.murmuration.machine.Keys;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.RowPage;
 import io.murmuration.machine.RowRange;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RangeSpec<T>(Function<Boolean, PageSource> bounds, boolean descends, KeyRange positions)
         implements RowRange<T> {
-    private static final int POSITION_LENGTH_MAX = 8_192;
+    private static final int POSITION_LENGTH_MAX = 10_240;
 
     static <T> RangeSpec<T> of(String table, String index, Supplier<byte[]> from, Supplier<byte[]> until) {
         HexFormat hex = HexFormat.of();
@@ -44,6 +45,15 @@ public record RangeSpec<T>(Function<Boolean, PageSource> bounds, boolean descend
     @Override
     public RowRange<T> descending() {
         return new RangeSpec<>(bounds, true, positions);
+    }
+
+    @Override
+    public RowRange<T> in(String partition) {
+        if (!"".equals(partition) && !Keys.isValid(partition)) {
+            throw Refusals.ofRange(
+                    "Its partition must be a text of up to " + Keys.LENGTH_MAX + " characters of valid Unicode.");
+        }
+        return new RangeSpec<>(bounds.andThen(source -> source.in(partition)), descends, positions);
     }
 
     @Override

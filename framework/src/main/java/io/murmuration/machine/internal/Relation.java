@@ -48,6 +48,11 @@ record Relation(
         return indices;
     }
 
+    /** The same cells with those of other indices that cover them. */
+    Relation with(List<IndexSpec<?, ?>> declared) {
+        return new Relation(name, kind, type, from, until, of(isTable() ? name : "", declared));
+    }
+
     boolean isTable() {
         return !name.startsWith("/");
     }

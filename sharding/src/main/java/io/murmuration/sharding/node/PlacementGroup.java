@@ -5,6 +5,7 @@ import io.murmuration.Group;
 import io.murmuration.OutcomeUnknownException;
 import io.murmuration.Replica;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.placement.Move;
@@ -51,8 +52,8 @@ final class PlacementGroup {
 
     PlacementGroup(NodeContext context, ShardedGroup<?> definition, IntFunction<GroupSlot> shards) {
         this.definition = definition;
-        this.identity =
-                new ServiceIdentity(definition.shards(), definition.replicationFactor(), ShardedGroup.KEY_HASH_VERSION);
+        this.identity = ServiceIdentity.of(
+                definition.shards(), definition.replicationFactor(), Partitions.of(definition.machine()));
         this.settings = context.settings();
         this.shards = shards;
         this.blocking = context.scheduler();

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * One read of a page. It asks every shard, and fails if one fails. It holds the merged page and at most
- * {@link #IN_FLIGHT_MAX} replies of 64 KiB, however many shards there are. Thread-safe.
+ * One read of a page. It asks every shard that can hold a part, and fails if one fails. It holds the merged page and at
+ * most {@link #IN_FLIGHT_MAX} replies of 64 KiB, however many shards there are. Thread-safe.
  */
 final class PageRead<R> {
     private static final int IN_FLIGHT_MAX = 16;
@@ -59,8 +59,9 @@ final class PageRead<R> {
                     Objects.requireNonNull(PageQuery.of(service.definition().machine(), query))
                             .range()
                             .apply(query));
+            int[] shards = service.shardsOf(query);
             for (int request = 0; request < IN_FLIGHT_MAX; request++) {
-                askNext(merge);
+                askNext(merge, shards);
             }
         });
         return result;
@@ -74,14 +75,14 @@ final class PageRead<R> {
         return List.copyOf(parts);
     }
 
-    private void askNext(PageMerge merge) {
+    private void askNext(PageMerge merge, int[] shards) {
         int shard;
         ReadRows wanted;
         synchronized (this) {
-            if (asked == service.slots().size() || result.isDone()) {
+            if (asked == shards.length || result.isDone()) {
                 return;
             }
-            shard = asked++;
+            shard = shards[asked++];
             wanted = merge.wanted();
         }
         ask(shard, wanted, failure -> explained(service, shard, failure), rows -> {
@@ -89,12 +90,12 @@ final class PageRead<R> {
             synchronized (this) {
                 merge.add(shard, service.definition().groupName(shard), rows);
                 parts.add(new Part(shard, wanted, rows.checksum()));
-                last = parts.size() == service.slots().size();
+                last = parts.size() == shards.length;
             }
             if (last) {
                 answer(merge.rows(), merge.next());
             } else {
-                askNext(merge);
+                askNext(merge, shards);
             }
         });
     }

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One wait for a page. Each round reads the page, and then waits on every shard until one's rows differ from those that
- * were read, so no lasting change is missed. Thread-safe.
+ * One wait for a page. Each round reads the page, and then waits on each of its shards until one's rows differ from
+ * those that were read, so no lasting change is missed. Thread-safe.
  */
 final class PageWait<R, T> {
     /** Bounds the reads of a range that changes all the time, or that two replicas have encoded differently. */

@@ -4,6 +4,7 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.Versioned;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.PageQuery;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.routing.GroupSlot;
@@ -17,10 +18,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the page queries of a service from all of its shards. Thread-safe.
+ * Answers the page queries of a service from all of its shards, or from the one with the range's partition.
+ * Thread-safe.
  *
  * @param slots the way to each shard
  * @param codecs returns the codec of a shard
@@ -30,6 +33,14 @@ public record ShardedPages(
     /** Whether the query reads a page. */
     public boolean takes(Query<?> query) {
         return PageQuery.of(definition.machine(), query) != null;
+    }
+
+    /** The shards that can hold a part of a query's page. It throws what the query's range function throws. */
+    int[] shardsOf(Query<?> query) {
+        String partition = Partitions.of(definition.machine()).ofPage(definition.machine(), query);
+        return partition == null
+                ? IntStream.range(0, slots.size()).toArray()
+                : new int[] {definition.shardOf(partition)};
     }
 
     /** Like {@link io.murmuration.GroupClient#query}. */
