@@ -55,7 +55,13 @@ final class Comparison implements Callable<Integer> {
             "hot",
             new Load("hot", 64, 64),
             "slow",
-            new Load("slow", 64, 64));
+            new Load("slow", 64, 64),
+            "transfer",
+            new Load("transfer", 64, 64),
+            "fee",
+            new Load("fee", 64, 64));
+
+    private static final Set<String> TRANSFERS = Set.of("transfer", "fee");
 
     /** A longer pause could cause an election, in Murmuration after 500 ms. */
     private static final double PAUSE_SECONDS_MAX = 0.3;
@@ -86,7 +92,8 @@ final class Comparison implements Callable<Integer> {
             names = "--loads",
             split = ",",
             description = "The workloads: 1, 64 or 256 commands in flight, 64 commands of 1KiB, 64 of read, 64"
-                    + " commands on one hot key, or 64 with a slow follower (use --seconds 2).")
+                    + " commands on one hot key, or 64 with a slow follower (use --seconds 2). With --accounts,"
+                    + " also 64 of transfer, or of fee, which are transfers that all credit one fee account.")
     private List<String> loads = List.of("1", "64", "256", "1KiB", "read");
 
     @Option(
@@ -197,11 +204,13 @@ final class Comparison implements Callable<Integer> {
                     for (double roundTrip : roundTrips.isEmpty() ? List.of(0.0) : roundTrips) {
                         pairs.add(compare(ours, theirs, settings, roundTrip, out));
                     }
+                    checkBalances(theirs, out);
                     failOver(theirs, outages, out);
                 }
             }
             // Last, because a restarted node is cold.
             for (Driver each : ours) {
+                checkBalances(each, out);
                 failOver(each, outages, out);
             }
             complete = true;
@@ -252,6 +261,21 @@ final class Comparison implements Callable<Integer> {
         }
         loads = loads.stream().distinct().toList();
         loads.forEach(this::load);
+        if (transfers() && (accounts < 3 || rate > 0 || !TRANSFERS.containsAll(loads))) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "The loads transfer and fee need at least 3 --accounts, no other load and no --rate.");
+        }
+    }
+
+    private boolean transfers() {
+        return !Collections.disjoint(loads, TRANSFERS);
+    }
+
+    private void checkBalances(Driver system, PrintWriter out) throws IOException {
+        if (transfers()) {
+            out.println(system.system() + ": " + system.checkBalances());
+        }
     }
 
     /** Lets the default driver report a missing system now, instead of half an hour into the run. */
@@ -277,7 +301,7 @@ final class Comparison implements Callable<Integer> {
             variables.put("BENCHMARK_RATE", String.valueOf(rate));
         }
         if (accounts > 0) {
-            variables.put("BENCHMARK_ACCOUNTS", "on");
+            variables.put("BENCHMARK_ACCOUNTS", transfers() ? "transfers" : "on");
         }
 
         return variables;
@@ -384,7 +408,9 @@ final class Comparison implements Callable<Integer> {
         Load load = LOADS.get(name);
         if (load == null) {
             throw new ParameterException(
-                    spec.commandLine(), "--loads contains " + name + ". Use 1, 64, 256, 1KiB, read, hot or slow.");
+                    spec.commandLine(),
+                    "--loads contains " + name + ". Use 1, 64, 256, 1KiB, read, hot or slow. With --accounts,"
+                            + " there are also transfer and fee.");
         }
         return load;
     }

@@ -100,6 +100,11 @@ public final class Driver implements AutoCloseable {
         return "changed to " + best + " for " + load.operation() + " " + load.open() + ", from the rates " + rates;
     }
 
+    /** Fails unless all balances match the transfers so far. */
+    String checkBalances() throws IOException {
+        return ask("check", RESPONSE_TIMEOUT);
+    }
+
     /** Kills and restarts the leader, and returns the outage in milliseconds. */
     double failover() throws IOException {
         return Double.parseDouble(ask("kill", RESPONSE_TIMEOUT));

@@ -16,6 +16,7 @@ import io.murmuration.sharding.Sharding;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /**
@@ -59,7 +60,7 @@ final class PeerAccounts {
                         ShardSettings.ofShards(node.system().settings().config().getInt(SHARDS))));
     }
 
-    private static Applied<Account, Long> withBalance(long balance) {
+    static Applied<Account, Long> withBalance(long balance) {
         return Applied.of(new Account(balance), balance);
     }
 
@@ -74,16 +75,15 @@ final class PeerAccounts {
         long key = request.getLong();
         return switch (data.length) {
             case Long.BYTES -> service.query(new Balance(Long.toString(key)));
-            case TcpClient.FILL_BYTES -> open(key, request.getInt());
+            case TcpClient.FILL_BYTES -> open(key, request.getInt(), each -> service.ask(new Open(each)));
             default ->
                 service.ask(PeerClient.newRequestKey().toString(), new Debit(Long.toString(key), request.getLong()));
         };
     }
 
-    private CompletionStage<Long> open(long from, int count) {
+    static CompletionStage<Long> open(long from, int count, Function<String, CompletionStage<Long>> opener) {
         return CompletableFuture.allOf(LongStream.range(from, from + count)
-                        .mapToObj(
-                                key -> service.ask(new Open(Long.toString(key))).toCompletableFuture())
+                        .mapToObj(key -> opener.apply(Long.toString(key)).toCompletableFuture())
                         .toArray(CompletableFuture[]::new))
                 .thenApply(all -> (long) count);
     }

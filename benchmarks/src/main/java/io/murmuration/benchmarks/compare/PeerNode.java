@@ -60,8 +60,9 @@ final class PeerNode {
                 "-D" + CounterLoad.GROUPS + "=1"));
         options.addAll(Arrays.asList(arguments).subList(3, arguments.length));
         MurmurationNode.run(options.toArray(String[]::new), node -> {
-            Function<byte[], CompletionStage<Long>> handler =
-                    node.system().settings().config().hasPath(PeerAccounts.SHARDS)
+            Function<byte[], CompletionStage<Long>> handler = "transfers".equals(System.getenv("BENCHMARK_ACCOUNTS"))
+                    ? new PeerTransfers(node)::handle
+                    : node.system().settings().config().hasPath(PeerAccounts.SHARDS)
                             ? new PeerAccounts(node)::handle
                             : counters(node);
 

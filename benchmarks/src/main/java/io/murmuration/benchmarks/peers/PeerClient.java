@@ -31,6 +31,11 @@ public interface PeerClient extends Closeable {
         throw new UnsupportedOperationException("This adapter has a fixed number of keys.");
     }
 
+    /** Atomically moves 1 from the payer to the payee, and the fee from the payer to account 0. */
+    default CompletableFuture<Long> transfer(long payer, long payee, long fee) {
+        throw new UnsupportedOperationException("This adapter has no accounts.");
+    }
+
     /** Sets the number of connections that later requests share. */
     default void resizePool(int size) {
         throw new UnsupportedOperationException("This adapter has no connection pool.");

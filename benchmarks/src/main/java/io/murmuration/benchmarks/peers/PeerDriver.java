@@ -18,6 +18,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs three nodes of one system, acts as their client, and measures one window for each line of standard input.
@@ -43,6 +44,8 @@ final class PeerDriver {
     private final List<DelayRelay> relays = new ArrayList<>();
     /** The number of keys that {@link #fill} has written, or 0. */
     private volatile int filled;
+
+    private @Nullable Transfers transfers;
 
     private PeerDriver(PeerAdapter adapter, Ports ports, Path directory) {
         this.adapter = adapter;
@@ -91,7 +94,7 @@ final class PeerDriver {
                 responses.println(
                         switch (operation) {
                             case "settings" -> adapter.settings();
-                            case "add", "read", "hot" -> window(client, operation, requests);
+                            case "add", "read", "hot", "transfer", "fee" -> window(client, operation, requests);
                             case "paced" -> pacedWindow(client, requests);
                             case "slow" -> windowWithSlowFollower(client, requests);
                             case "fill" -> fill(client, requests.nextInt(), requests.nextInt());
@@ -99,11 +102,13 @@ final class PeerDriver {
                                 client.resizePool(requests.nextInt());
                                 yield "ok";
                             }
+                            case "check" -> transfers(client).check();
                             case "rtt" -> roundTrip(requests.nextDouble());
                             case "kill" -> failover(client);
                             default ->
                                 throw new IllegalArgumentException("Unknown request " + operation
-                                        + ". Use settings, add, read, hot, paced, slow, fill, pool, rtt or kill.");
+                                        + ". Use settings, add, read, hot, transfer, fee, check,"
+                                        + " paced, slow, fill, pool, rtt or kill.");
                         });
             }
         }
@@ -132,6 +137,13 @@ final class PeerDriver {
     /** After a fill, a random one of its keys replaces the load's. */
     private long spread(long key) {
         return filled == 0 ? key : ThreadLocalRandom.current().nextInt(filled);
+    }
+
+    private Transfers transfers(PeerClient client) {
+        if (transfers == null) {
+            transfers = new Transfers(client, filled);
+        }
+        return transfers;
     }
 
     private String roundTrip(double millis) {
@@ -200,6 +212,8 @@ final class PeerDriver {
                 switch (operation) {
                     case "read" -> key -> client.read(spread(key));
                     case "hot" -> key -> client.add(0, commandBytes);
+                    case "transfer" -> transfers(client).withFee(0);
+                    case "fee" -> transfers(client).withFee(1);
                     default -> key -> client.add(spread(key), commandBytes);
                 });
         load.start(inFlight);

@@ -65,6 +65,15 @@ public final class TcpClient implements PeerClient {
     }
 
     @Override
+    public CompletableFuture<Long> transfer(long payer, long payee, long fee) {
+        return send(ByteBuffer.allocate(3 * Long.BYTES)
+                .putLong(payer)
+                .putLong(payee)
+                .putLong(fee)
+                .array());
+    }
+
+    @Override
     public CompletableFuture<Long> read(long key) {
         return send(CounterStore.encode(key));
     }

@@ -22,7 +22,7 @@ public final class PostgresAdapter implements PeerAdapter {
     @Override
     public String settings() {
         return "fsync and synchronous_commit on, with any one of two standbys; shared_buffers 1 GB;"
-                + " max_wal_size 4 GB; one prepared statement per debit, on " + CONNECTIONS + " connections";
+                + " max_wal_size 4 GB; one prepared statement per request, on " + CONNECTIONS + " connections";
     }
 
     @Override

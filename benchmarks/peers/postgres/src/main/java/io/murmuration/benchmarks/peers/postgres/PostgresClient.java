@@ -18,7 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Debits accounts on the primary, with a thread for each connection. Thread-safe. */
+/** Changes accounts on the primary, with a thread for each connection. Thread-safe. */
 final class PostgresClient implements PeerClient {
     private static final String TABLES = """
             create table if not exists accounts (id bigint primary key, balance bigint not null) with (fillfactor = 90);
@@ -29,6 +29,25 @@ final class PostgresClient implements PeerClient {
     private static final String DEBIT = """
             with debit as (update accounts set balance = balance - 1 where id = ? and balance >= 1 returning balance)
             insert into requests values (?, (select balance from debit)) returning reply
+            """;
+
+    /**
+     * One round trip. Locking in the order of the ids prevents deadlocks. The fee account, which is never the payer or
+     * the payee, comes last, so that its lock is held only for the commit. A repeated key undoes everything.
+     */
+    private static final String TRANSFER = """
+            create or replace function transfer(request uuid, payer bigint, payee bigint, fee bigint)
+            returns bigint language plpgsql as $$
+            declare rest bigint;
+            begin
+                if payee < payer then update accounts set balance = balance + 1 where id = payee; end if;
+                update accounts set balance = balance - 1 - fee where id = payer and balance >= 1 + fee
+                    returning balance into strict rest;
+                if payee > payer then update accounts set balance = balance + 1 where id = payee; end if;
+                insert into requests values (request, rest);
+                if fee > 0 then update accounts set balance = balance + fee where id = 0; end if;
+                return rest;
+            end $$
             """;
 
     private static final String OPEN = """
@@ -60,6 +79,11 @@ final class PostgresClient implements PeerClient {
     @Override
     public CompletableFuture<Long> add(long key, int commandBytes) {
         return query(DEBIT, key, PeerClient.newRequestKey());
+    }
+
+    @Override
+    public CompletableFuture<Long> transfer(long payer, long payee, long fee) {
+        return query("select transfer(?, ?, ?, ?)", PeerClient.newRequestKey(), payer, payee, fee);
     }
 
     @Override
@@ -109,6 +133,7 @@ final class PostgresClient implements PeerClient {
             Connection connection = DriverManager.getConnection(url, "benchmark", password);
             try (Statement statement = connection.createStatement()) {
                 statement.execute(TABLES);
+                statement.execute(TRANSFER);
             }
             return connection;
         } catch (SQLException e) {
