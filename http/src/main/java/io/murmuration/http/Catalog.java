@@ -17,6 +17,7 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -45,6 +46,9 @@ final class Catalog {
     private final Map<Class<?>, Operation> operations = new LinkedHashMap<>();
     private final List<Check<?>> checks = new ArrayList<>();
     private final List<ExposedFeed> feeds = new ArrayList<>();
+    private final Map<Class<?>, List<DeclaredPath>> paths = new HashMap<>();
+    private final Map<String, List<PathTemplate>> feedPaths = new HashMap<>();
+    private final Set<Class<?>> named = new HashSet<>();
     private final Shapes requests = Shapes.ofRequests();
     private final Shapes replies = Shapes.ofReplies();
 
@@ -108,6 +112,36 @@ final class Catalog {
                     "The HTTP API does not expose " + type.getSimpleName() + ". Call command or query before named.");
         }
         operations.put(type, operation.named(Objects.requireNonNull(name, "name")));
+        named.add(type);
+    }
+
+    /** Of several feeds with this type of events, the latest gets the path. */
+    void addPath(Class<?> type, String text) {
+        Operation operation = operations.get(type);
+        if (operation != null) {
+            DeclaredPath declared = DeclaredPath.of(operation, text);
+            paths.computeIfAbsent(type, absent -> new ArrayList<>()).add(declared);
+            return;
+        }
+        ExposedFeed feed = feeds.stream()
+                .filter(each -> each.type() == type)
+                .reduce((earlier, later) -> later)
+                .orElseThrow(() -> new IllegalArgumentException("The HTTP API does not expose " + type.getSimpleName()
+                        + ". Call command, query or feed before at."));
+        PathTemplate path = DeclaredPath.of(feed, text).path();
+        feedPaths.computeIfAbsent(feed.name(), absent -> new ArrayList<>()).add(path);
+    }
+
+    boolean servesByName(Operation operation) {
+        return !paths.containsKey(operation.type()) || named.contains(operation.type());
+    }
+
+    List<DeclaredPath> pathsOf(Operation operation) {
+        return paths.getOrDefault(operation.type(), List.of());
+    }
+
+    List<PathTemplate> pathsOf(ExposedFeed feed) {
+        return feedPaths.getOrDefault(feed.name(), List.of(PathTemplate.of("/" + feed.name())));
     }
 
     <T> void addCheck(Class<T> type, Consumer<? super T> check) {
@@ -142,6 +176,7 @@ final class Catalog {
             throw new IllegalArgumentException("The HTTP API exposes nothing. Call command or query first.");
         }
         verifyNames();
+        var unused = new Router(this);
         List.of(requests, replies).forEach(shapes -> shapes.places().forEach(this::verifyNotPrivate));
         for (Check<?> check : checks) {
             if (operations.keySet().stream().noneMatch(check.type()::isAssignableFrom)) {
@@ -159,22 +194,21 @@ final class Catalog {
     void verifySupported(GroupClient client) {
         for (Operation operation : operations.values()) {
             String why = operation.whyUnserved(client);
+            String path = servesByName(operation)
+                    ? "/" + operation.name()
+                    : pathsOf(operation).get(0).path().text();
             if (why != null && !client.supports(operation.type())) {
-                throw new IllegalArgumentException("The HTTP API cannot serve /" + operation.name() + ". " + why);
+                throw new IllegalArgumentException("The HTTP API cannot serve " + path + ". " + why);
             } else if (why != null) {
-                LOG.warn(
-                        "[{}] the HTTP API cannot serve /{}, and its document omits it. {}",
-                        client.group(),
-                        operation.name(),
-                        why);
+                LOG.warn("[{}] the HTTP API cannot serve {}, and its document omits it. {}", client.group(), path, why);
             }
         }
     }
 
     private void verifyNames() {
         Map<String, String> owners = new HashMap<>(Map.of(DocsPage.NAME, "the page that describes the API"));
-        operations
-                .values()
+        operations.values().stream()
+                .filter(this::servesByName)
                 .forEach(each -> claim(owners, each.name(), each.type().getName(), "named"));
         feeds.forEach(each -> claim(owners, each.name(), "the feed", "feed"));
     }

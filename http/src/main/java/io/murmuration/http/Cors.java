@@ -1,6 +1,7 @@
 package io.murmuration.http;
 
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -13,9 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** Lets the pages of the configured origins call the API from a browser, without cookies. Thread-safe. */
 final class Cors {
     /** The wildcard admits the headers of tracing and of an own authenticator, but does not cover Authorization. */
-    static final HttpResponse PREFLIGHT_RESPONSE = HttpResponse.create()
+    private static final HttpResponse PREFLIGHT_RESPONSE = HttpResponse.create()
             .withStatus(StatusCodes.NO_CONTENT)
-            .addHeader(RawHeader.create("Access-Control-Allow-Methods", "GET, HEAD, POST"))
             .addHeader(RawHeader.create("Access-Control-Allow-Headers", "Authorization, *"))
             .addHeader(RawHeader.create("Access-Control-Max-Age", "600"));
 
@@ -34,6 +34,14 @@ final class Cors {
         return request.method().equals(HttpMethods.OPTIONS)
                 && request.getHeader("Access-Control-Request-Method").isPresent()
                 && listedOrigin(request) != null;
+    }
+
+    /** Allows a path's methods, besides those that a browser allows anyway. */
+    static HttpResponse preflightResponse(Set<String> methods) {
+        Set<String> allowed = new TreeSet<>(Set.of("GET", "HEAD", "POST"));
+        allowed.addAll(methods);
+        return PREFLIGHT_RESPONSE.addHeader(
+                RawHeader.create("Access-Control-Allow-Methods", String.join(", ", allowed)));
     }
 
     /** Lets a configured origin read the response, also if it is a problem. */

@@ -58,6 +58,13 @@ final class DocsPage {
         this.blocking = api.system().dispatchers().lookup("pekko.actor.default-blocking-io-dispatcher");
     }
 
+    /** Holds also while the page is off, so that turning it on cannot stop a service from starting. */
+    static boolean reserves(PathTemplate path) {
+        return path.segments().get(1).equals(NAME)
+                || path.matches(PathTemplate.split(DOCUMENT))
+                || FILES.keySet().stream().map(PathTemplate::split).anyMatch(path::matches);
+    }
+
     boolean serves(String path) {
         return api.settings().docs() && (path.equals(DOCUMENT) || path.equals("/" + NAME) || FILES.containsKey(path));
     }

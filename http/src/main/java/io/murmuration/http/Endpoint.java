@@ -2,6 +2,7 @@ package io.murmuration.http;
 
 import io.micrometer.observation.Observation;
 import io.murmuration.actor.feed.ClientFeed;
+import io.murmuration.http.json.PathValues;
 import io.murmuration.http.json.QueryParameters;
 import io.murmuration.http.json.StrictJson;
 import java.io.IOException;
@@ -9,15 +10,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -45,11 +45,9 @@ final class Endpoint {
 
     private static final int QUEUED_ANSWERS_MAX = 8;
 
-    private record Target(Operation operation, boolean events) {}
-
     private final Definition api;
-    private final Map<String, Target> targets = new HashMap<>();
-    private final Map<String, Function<HttpRequest, CompletionStage<HttpResponse>>> feeds = new HashMap<>();
+    private final Router router;
+    private final Map<ExposedFeed, List<SharedShard>> feeds = new HashMap<>();
     private final OriginGuard guard;
     private final Cors cors;
     private final Admission admission;
@@ -66,12 +64,7 @@ final class Endpoint {
         this.api = api;
         api.catalog().verifySupported(api.client());
         api.access().verify(api.client(), api.catalog());
-        for (Operation operation : api.catalog().operations()) {
-            targets.put("/" + operation.name(), new Target(operation, false));
-            if (!operation.kind().isCommand()) {
-                targets.put("/" + operation.name() + EVENTS, new Target(operation, true));
-            }
-        }
+        router = new Router(api.catalog());
         guard = new OriginGuard(api.settings());
         cors = new Cors(api.settings());
         admission = new Admission(api.settings());
@@ -89,8 +82,7 @@ final class Endpoint {
             if (exposed.withState()) {
                 feed.requireState();
             }
-            List<SharedShard> shards = SharedShard.allOf(api, feed);
-            feeds.put("/" + exposed.name(), request -> serveFeed(request, exposed, shards));
+            feeds.put(exposed, SharedShard.allOf(api, feed));
         }
     }
 
@@ -127,7 +119,7 @@ final class Endpoint {
     }
 
     boolean serves(String path) {
-        return targets.containsKey(path) || feeds.containsKey(path) || docs.serves(path);
+        return router.find(path) != null || docs.serves(path);
     }
 
     /** Answers a request for any path. The stage does not fail. */
@@ -136,18 +128,25 @@ final class Endpoint {
     }
 
     private CompletionStage<HttpResponse> respond(HttpRequest request, String path) {
-        Target target = targets.get(path);
-        if ((target == null && !feeds.containsKey(path)) || cors.isPreflight(request)) {
-            return bodies.skip(request).thenCompose(skipped -> serveOther(request, path));
+        Router.Resource resource = router.find(path);
+        if (resource == null || cors.isPreflight(request)) {
+            return bodies.skip(request).thenCompose(skipped -> serveOther(request, path, resource));
         }
-        Observation observation = observations.start(request, path);
-        CompletionStage<HttpResponse> response = target == null
-                ? Objects.requireNonNull(feeds.get(path)).apply(request)
-                : serve(request, target, observation);
+        Observation observation = observations.start(request, resource.path().text());
+        Router.Target target = resource.targets().get(request.method().value());
+        boolean events = target != null && target.streamsTo(request);
+        CompletionStage<HttpResponse> response;
+        if (target == null) {
+            response = bodies.skip(request).thenCompose(skipped -> serveOther(request, path, resource));
+        } else if (target.source() instanceof Operation operation) {
+            response = serve(request, operation, resource.path().valuesIn(path), events, observation);
+        } else {
+            response = serveFeed(request, (ExposedFeed) target.source());
+        }
         // Metrics and traces keep the status of the problem.
         CompletionStage<HttpResponse> observed =
                 observation == null ? response : observations.stopAt(response, observation);
-        return (target == null || target.events()) && Reconnection.isExpectedBy(request)
+        return events && Reconnection.isExpectedBy(request)
                 ? observed.thenApply(answer -> Reconnection.insteadOfError(request, answer))
                 : observed;
     }
@@ -158,13 +157,15 @@ final class Endpoint {
                 .ifPresent(header -> header.timeoutAccess().updateTimeout(scala.concurrent.duration.Duration.Inf()));
     }
 
-    private CompletionStage<HttpResponse> serveFeed(
-            HttpRequest request, ExposedFeed exposed, List<SharedShard> shards) {
+    private CompletionStage<HttpResponse> serveFeed(HttpRequest request, ExposedFeed exposed) {
         disablePekkosTimeout(request);
         return bodies.skip(request)
                 .thenCompose(skipped -> {
                     guard.checkHost(request);
-                    requireMethod(request.method().equals(HttpMethods.GET), "GET");
+                    List<SharedShard> shards = feeds.get(exposed);
+                    if (shards == null) {
+                        throw new Refusal(Problem.Code.NOT_FOUND, "A mocked group has no feed.");
+                    }
                     FeedStream stream = new FeedStream(api, exposed, shards, failures, request);
                     admission.admit(stream.exchange());
                     Connection.interruptOnClose(request, stream.exchange());
@@ -175,17 +176,25 @@ final class Endpoint {
                         .toResponse());
     }
 
-    private CompletionStage<HttpResponse> serveOther(HttpRequest request, String path) {
+    private CompletionStage<HttpResponse> serveOther(
+            HttpRequest request, String path, Router.@Nullable Resource resource) {
         try {
             guard.checkHost(request);
+            Set<String> methods =
+                    resource == null ? Set.of() : resource.targets().keySet();
             if (serves(path) && cors.isPreflight(request)) {
-                return CompletableFuture.completedFuture(Cors.PREFLIGHT_RESPONSE);
+                return CompletableFuture.completedFuture(Cors.preflightResponse(methods));
+            }
+            if (resource != null) {
+                throw wrongMethod(String.join(", ", methods));
             }
             if (!docs.serves(path)) {
                 String hint = api.settings().docs() ? " The page /docs/ lists the operations." : "";
                 throw new Refusal(Problem.Code.NOT_FOUND, "This service has no such path." + hint);
             }
-            requireMethod(isRead(request), "GET, HEAD");
+            if (!isRead(request)) {
+                throw wrongMethod("GET, HEAD");
+            }
             return docs.serve(request, path);
         } catch (Refusal refusal) {
             return CompletableFuture.completedFuture(refusal.problem().toResponse());
@@ -193,16 +202,23 @@ final class Endpoint {
     }
 
     /** Every request for an operation passes through here. */
-    private CompletionStage<HttpResponse> serve(HttpRequest request, Target target, @Nullable Observation observation) {
-        Operation operation = target.operation();
+    private CompletionStage<HttpResponse> serve(
+            HttpRequest request,
+            Operation operation,
+            Map<String, String> segments,
+            boolean events,
+            @Nullable Observation observation) {
         String caller;
         QueryParameters parameters;
         Exchange exchange;
         try {
-            checkOriginAndMethod(request, target);
+            guard.checkHost(request);
+            if (operation.kind().isCommand()) {
+                guard.checkWrite(request);
+            }
             caller = api.access().authenticate(request);
             parameters = new QueryParameters(request.getUri().rawQueryString().orElse(""));
-            Exchange.Options options = target.events()
+            Exchange.Options options = events
                     ? EventStream.options(request, api.settings())
                     : options(request, operation.kind(), caller, parameters);
             exchange = new Exchange(
@@ -220,9 +236,9 @@ final class Endpoint {
         if (exchange.waits()) {
             Connection.interruptOnClose(request, exchange);
         }
-        CompletionStage<Object> accepted =
-                receive(request, operation, parameters, exchange).thenApply(value -> accept(caller, operation, value));
-        if (target.events()) {
+        CompletionStage<Object> accepted = receive(request, operation, segments, parameters, exchange)
+                .thenApply(value -> accept(caller, operation, value));
+        if (events) {
             new EventStream(api, operation, exchange, responses, failures, request).start(accepted);
         } else {
             // A reply can be large, so it is encoded off the threads that complete the group's calls. But waiters end
@@ -260,31 +276,17 @@ final class Endpoint {
         }
     }
 
-    private void checkOriginAndMethod(HttpRequest request, Target target) {
-        guard.checkHost(request);
-        if (target.operation().kind().isCommand()) {
-            requireMethod(isPost(request), "POST");
-            guard.checkWrite(request);
-        } else if (target.events()) {
-            requireMethod(request.method().equals(HttpMethods.GET), "GET");
-        } else {
-            requireMethod(isRead(request) || isPost(request), "GET, HEAD, POST");
-        }
-    }
-
-    private static boolean isPost(HttpRequest request) {
-        return request.method().equals(HttpMethods.POST);
+    private static boolean hasBody(HttpRequest request) {
+        return DeclaredPath.hasBody(request.method().value());
     }
 
     private static boolean isRead(HttpRequest request) {
         return request.method().equals(HttpMethods.GET) || request.method().equals(HttpMethods.HEAD);
     }
 
-    private static void requireMethod(boolean allowed, String methods) {
-        if (!allowed) {
-            throw new Refusal(Problem.of(Problem.Code.WRONG_METHOD, "This path accepts only " + methods + ".")
-                    .withHeader("Allow", methods));
-        }
+    private static Refusal wrongMethod(String methods) {
+        return new Refusal(Problem.of(Problem.Code.WRONG_METHOD, "This path accepts only " + methods + ".")
+                .withHeader("Allow", methods));
     }
 
     private Exchange.Options options(
@@ -292,9 +294,11 @@ final class Endpoint {
         int max = api.settings().waitSecondsMax();
         OptionalInt wait = kind == Operation.Kind.COMMAND ? OptionalInt.empty() : parameters.takeNumber(WAIT, max);
         Duration timeout = Duration.ofSeconds(wait.orElse(kind.hasCondition() ? max : 0));
-        if (isPost(request)) {
-            parameters.requireNone();
+        if (hasBody(request)) {
+            parameters.requireNone(request.method().value());
             bodies.check(request);
+        } else if (kind.isCommand() && !request.entity().isKnownEmpty()) {
+            throw new Refusal(Problem.Code.INVALID, "A DELETE has no body. Send its fields as parameters of the URL.");
         }
         if (kind.isCommand()) {
             String key = Headers.single(request, IdempotencyKeys.HEADER);
@@ -312,12 +316,17 @@ final class Endpoint {
     }
 
     private CompletionStage<Object> receive(
-            HttpRequest request, Operation operation, QueryParameters parameters, Exchange exchange) {
-        if (isPost(request)) {
+            HttpRequest request,
+            Operation operation,
+            Map<String, String> segments,
+            QueryParameters parameters,
+            Exchange exchange) {
+        if (hasBody(request)) {
             return bodies.receive(request, exchange)
-                    .thenApply(body -> operation.request().read(StrictJson.parse(body.asByteBuffer())));
+                    .thenApply(body ->
+                            PathValues.read(operation.request(), segments, StrictJson.parse(body.asByteBuffer())));
         }
-        return bodies.skip(request).thenApply(skipped -> parameters.read(operation.request()));
+        return bodies.skip(request).thenApply(skipped -> parameters.read(operation.request(), segments));
     }
 
     private Object accept(String caller, Operation operation, Object request) {

@@ -201,6 +201,26 @@ public final class HttpApi {
     }
 
     /**
+     * Serves an exposed type at a method and path, such as {@code POST /v1/accounts/{account}/transfers}. Each variable
+     * is a component of the record. The other components are in the body, or are parameters of a GET or DELETE. A
+     * query's GET sends events if the caller accepts {@code text/event-stream}.
+     *
+     * <p>Each call adds a path. The path that is derived from the type's name is no longer served, unless you also call
+     * {@link #named}. The API does not start if a request could match two paths.
+     *
+     * @param type an exposed record, or the type of events of the feed that was exposed last
+     * @param methodAndPath POST, PUT, PATCH or DELETE for a command, GET or POST for a query, or GET for a feed; then a
+     *     space and the path
+     * @return this builder
+     * @throws IllegalArgumentException if the type is not exposed, or the method or a segment does not suit it
+     * @since 0.5.0
+     */
+    public HttpApi at(Class<?> type, String methodAndPath) {
+        changing().addPath(type, Objects.requireNonNull(methodAndPath, "methodAndPath"));
+        return this;
+    }
+
+    /**
      * Adds a check of requests, and of the commands and queries inside them. Unlike a check in the record's
      * constructor, it does not run when the log is replayed, so a later release may tighten it.
      *

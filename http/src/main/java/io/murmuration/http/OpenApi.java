@@ -79,21 +79,15 @@ final class OpenApi {
                 .toList();
         ArrayNode security = document.putArray("security");
         ObjectNode paths = document.putObject("paths");
-        for (Operation operation : served) {
-            boolean command = operation.kind().isCommand();
-            paths.putObject("/" + operation.name())
-                    .set(command ? "post" : "get", command ? command(operation) : query(operation, false));
-            if (!command) {
-                paths.putObject("/" + operation.name() + Endpoint.EVENTS).set("get", events(operation));
-            }
+        addByName(paths, served.stream().filter(api.catalog()::servesByName).toList());
+        for (ExposedFeed feed : api.catalog().feeds()) {
+            api.catalog()
+                    .pathsOf(feed)
+                    .forEach(path -> paths.withObjectProperty(path.text()).set("get", feed(feed)));
         }
-        // Last, so that these take no name from another operation.
         for (Operation operation : served) {
-            if (!operation.kind().isCommand()) {
-                paths.withObjectProperty("/" + operation.name()).set("post", query(operation, true));
-            }
+            api.catalog().pathsOf(operation).forEach(declared -> addDeclared(paths, operation, declared));
         }
-        api.catalog().feeds().forEach(feed -> paths.putObject("/" + feed.name()).set("get", feed(feed)));
         ObjectNode components = document.putObject("components");
         components.set("schemas", schemas.definitions().set(PROBLEM, problemSchema()));
         examples.forEach(Runnable::run);
@@ -102,6 +96,46 @@ final class OpenApi {
             security.addObject().putArray("bearer");
         }
         return document;
+    }
+
+    private void addByName(ObjectNode paths, List<Operation> served) {
+        for (Operation operation : served) {
+            ObjectNode path = paths.putObject("/" + operation.name());
+            if (operation.kind().isCommand()) {
+                path.set("post", command(start(operation, "", true, List.of()), operation));
+            } else {
+                path.set("get", query(start(operation, "", false, List.of()), operation));
+                paths.putObject("/" + operation.name() + Endpoint.EVENTS).set("get", events(operation));
+            }
+        }
+        // Last, so that these take no name from another operation.
+        for (Operation operation : served) {
+            if (!operation.kind().isCommand()) {
+                paths.withObjectProperty("/" + operation.name())
+                        .set("post", query(start(operation, "ByPost", true, List.of()), operation));
+            }
+        }
+    }
+
+    private void addDeclared(ObjectNode paths, Operation operation, DeclaredPath declared) {
+        String suffix = "";
+        for (int number = 2; operationIds.contains(camelCase(operation.name()) + suffix); number++) {
+            suffix = Integer.toString(number);
+        }
+        String method = declared.method();
+        ObjectNode started = start(
+                operation, suffix, DeclaredPath.hasBody(method), declared.path().variables());
+        paths.withObjectProperty(declared.path().text())
+                .set(
+                        method.toLowerCase(Locale.ROOT),
+                        operation.kind().isCommand() ? command(started, operation) : query(started, operation));
+        if (method.equals("GET") && started.at("/responses/200") instanceof ObjectNode reply) {
+            // Not a second content type, for which some generators return an untyped body.
+            reply.put(
+                    "description",
+                    reply.path("description").asText()
+                            + " With `Accept: text/event-stream`, an event with it, now and after each change.");
+        }
     }
 
     /** Empty on a remote client, which does not have the state machine. */
@@ -115,9 +149,8 @@ final class OpenApi {
         return seconds > 3600 && seconds % 3600 == 0 ? time.toHours() + " hours" : seconds + " seconds";
     }
 
-    private ObjectNode command(Operation operation) {
-        ObjectNode post = start(operation, "");
-        ArrayNode parameters = post.putArray("parameters");
+    private ObjectNode command(ObjectNode post, Operation operation) {
+        ArrayNode parameters = post.withArrayProperty("parameters");
         parameters.add(parameter(
                         IdempotencyKeys.HEADER,
                         "header",
@@ -132,7 +165,6 @@ final class OpenApi {
         } else if (operation.kind() == Operation.Kind.COMMAND_THEN_AWAIT) {
             parameters.add(waitParameter(operation, "How long to wait for the result, after the command is applied."));
         }
-        addBody(post, operation);
         ObjectNode responses = success(post, operation);
         JsonNode rejected = Schemas.reference(PROBLEM);
         if (operation.rejection() != null) {
@@ -149,8 +181,8 @@ final class OpenApi {
         return post;
     }
 
-    private void addBody(ObjectNode post, Operation operation) {
-        ObjectNode schema = schemas.ofRequest(Types.of(operation.type()));
+    private void addBody(ObjectNode post, Operation operation, List<String> inPath) {
+        ObjectNode schema = schemas.ofBody(Types.of(operation.type()), inPath);
         ObjectNode content = content(JSON, schema);
         post.putObject("requestBody").put("required", true).set("content", content);
         addExample(content.withObjectProperty(JSON), schema, false);
@@ -167,12 +199,8 @@ final class OpenApi {
         });
     }
 
-    private ObjectNode query(Operation operation, boolean byPost) {
-        ObjectNode described = start(operation, byPost ? "ByPost" : "");
-        ArrayNode parameters = byPost ? described.putArray("parameters") : fields(described, operation);
-        if (byPost) {
-            addBody(described, operation);
-        }
+    private ObjectNode query(ObjectNode described, Operation operation) {
+        ArrayNode parameters = described.withArrayProperty("parameters");
         ObjectNode responses = success(described, operation);
         if (operation.kind().hasCondition()) {
             parameters.add(waitParameter(operation, "How long to wait for the expected answer."));
@@ -188,9 +216,9 @@ final class OpenApi {
     }
 
     private ObjectNode events(Operation operation) {
-        ObjectNode get = start(operation, "Events")
+        ObjectNode get = start(operation, "Events", false, List.of())
                 .put("summary", "Follow " + operation.type().getSimpleName());
-        fields(get, operation)
+        get.withArrayProperty("parameters")
                 .add(parameter(
                         EventStream.LAST_ID, "header", "The id of the last event, to skip it.", typed("string")));
         ObjectNode responses = get.putObject("responses");
@@ -231,6 +259,9 @@ final class OpenApi {
                         "200",
                         "An event named start for each shard, and then an unnamed one for each published event."
                                 + " A number that is not finite is the string NaN, Infinity or -Infinity."
+                                + (api.access().scope() == null
+                                        ? ""
+                                        : " An event named offset has only an id, which skips the events of other partitions.")
                                 + RECONNECTION)
                 .set("content", content("text/event-stream", event));
         problem(responses, "410", "The events after the offset were trimmed or lost, or the service was resharded.");
@@ -238,42 +269,55 @@ final class OpenApi {
         return get;
     }
 
+    private static String camelCase(String name) {
+        return WORD.matcher(name).replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT));
+    }
+
     private String newId(String name, String suffix) {
-        String id = WORD.matcher(name).replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT)) + suffix;
+        String id = camelCase(name) + suffix;
         while (!operationIds.add(id)) {
             id += "_";
         }
         return id;
     }
 
-    private ObjectNode start(Operation operation, String suffix) {
+    /** Describes an operation and where its components are. */
+    private ObjectNode start(Operation operation, String suffix, boolean hasBody, List<String> inPath) {
         ObjectNode started = object().put("operationId", newId(operation.name(), suffix))
                 .put("summary", operation.type().getSimpleName());
         started.putArray("tags").add(operation.kind().isCommand() ? "commands" : "queries");
-        return described(started, Schemas.descriptionOf(operation.type()));
+        ArrayNode parameters =
+                described(started, Schemas.descriptionOf(operation.type())).putArray("parameters");
+        RecordShape request = operation.request();
+        // Generated methods take their arguments in this order.
+        inPath.forEach(name -> parameters.add(field(request, request.component(name), true)));
+        if (!hasBody) {
+            request.components().stream()
+                    .filter(each -> !inPath.contains(each.name()))
+                    .forEach(each -> parameters.add(field(request, each, false)));
+        } else if (inPath.isEmpty() || inPath.size() < request.components().size()) {
+            addBody(started, operation, inPath);
+        }
+        return started;
     }
 
-    private ArrayNode fields(ObjectNode get, Operation operation) {
-        ArrayNode parameters = get.putArray("parameters");
-        for (RecordShape.Component component : operation.request().components()) {
-            ObjectNode schema = schemas.ofPresent(operation.request(), component);
-            boolean json = QueryParameters.isJson(component.shape());
-            boolean required = Schemas.isRequired(operation.request(), component)
-                    && (!QueryParameters.isRepeated(component.shape()) || schema.has("minItems"));
-            // Generated clients do not write an object as JSON in a URL, but they pass on a string.
-            ObjectNode parameter = parameter(
-                            component.name(),
-                            "query",
-                            json ? "JSON text, as in the body of this path's POST." : null,
-                            json ? typed("string").put("contentMediaType", JSON).set("contentSchema", schema) : schema)
-                    .put("required", required);
-            described(parameter, Schemas.descriptionOf(component));
-            if (required) {
-                addExample(parameter, schema, json);
-            }
-            parameters.add(parameter);
+    private ObjectNode field(RecordShape request, RecordShape.Component component, boolean inPath) {
+        ObjectNode schema = schemas.ofPresent(request, component);
+        boolean json = QueryParameters.isJson(component.shape());
+        boolean required = inPath
+                || (Schemas.isRequired(request, component)
+                        && (!QueryParameters.isRepeated(component.shape()) || schema.has("minItems")));
+        // Generated clients do not write an object as JSON in a URL, but they pass on a string.
+        ObjectNode parameter = parameter(
+                        component.name(),
+                        inPath ? "path" : "query",
+                        json ? "JSON text, as in the body of a POST." : null,
+                        json ? typed("string").put("contentMediaType", JSON).set("contentSchema", schema) : schema)
+                .put("required", required);
+        if (required) {
+            addExample(parameter, schema, json);
         }
-        return parameters;
+        return described(parameter, Schemas.descriptionOf(component));
     }
 
     private ObjectNode waitParameter(Operation operation, String description) {
@@ -309,6 +353,12 @@ final class OpenApi {
         problem(responses, "400", "The request is invalid.");
         if (api.access().authenticator() != null) {
             problem(responses, "401", "The credentials are missing or wrong.");
+        }
+        if (api.access().scope() != null) {
+            problem(
+                    responses,
+                    "403",
+                    "The caller may not do this, or the request is not within one of its partitions.");
         }
         retryAfter(problem(
                 responses, "503", "The service is overloaded or unavailable. Retry the same request on any node."));

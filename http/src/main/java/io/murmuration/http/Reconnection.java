@@ -24,13 +24,17 @@ final class Reconnection {
 
     /** A generated client lists problems too, and expects their statuses. */
     static boolean isExpectedBy(HttpRequest request) {
+        return acceptsEventsButNot("application/problem+json", request);
+    }
+
+    static boolean acceptsEventsButNot(String mediaType, HttpRequest request) {
         StringBuilder accepted = new StringBuilder();
         for (HttpHeader header : request.getHeaders()) {
             if (header.is("accept")) {
                 accepted.append(header.value().toLowerCase(Locale.ROOT)).append(',');
             }
         }
-        return EVENTS.matcher(accepted).find() && accepted.indexOf("application/problem+json") < 0;
+        return EVENTS.matcher(accepted).find() && accepted.indexOf(mediaType) < 0;
     }
 
     /** Replaces a server error by a stream with only that problem. The delay varies, to spread the callers' return. */

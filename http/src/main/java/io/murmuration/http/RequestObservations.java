@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RequestObservations {
     private static final String NAME = "murmuration.http.request";
-    private static final Set<String> METHODS = Set.of("GET", "HEAD", "POST");
+    private static final Set<String> METHODS = Set.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
     private static final Logger LOG = LoggerFactory.getLogger(RequestObservations.class);
 
     /** Null if the API has an ActorSystem of its own. */
@@ -42,7 +42,7 @@ final class RequestObservations {
     /**
      * Returns null if the request is not observed.
      *
-     * @param path that of an operation
+     * @param path the template of an operation's path, without the values of its variables
      */
     @Nullable
     Observation start(HttpRequest request, String path) {

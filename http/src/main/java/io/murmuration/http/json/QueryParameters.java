@@ -36,7 +36,7 @@ public final class QueryParameters {
         }
     }
 
-    private static String decode(String raw) {
+    static String decode(String raw) {
         try {
             return StrictJson.decode(
                     StandardCharsets.ISO_8859_1.encode(URLDecoder.decode(raw, StandardCharsets.ISO_8859_1)));
@@ -67,15 +67,16 @@ public final class QueryParameters {
         return values.isEmpty();
     }
 
-    public void requireNone() {
+    public void requireNone(String method) {
         if (!values.isEmpty()) {
             throw new InvalidInput("has the unknown parameter "
                     + InvalidInput.shorten(values.keySet().iterator().next())
-                    + " in its URL. The fields of a POST belong in its JSON body.");
+                    + " in its URL. The fields of a " + method + " belong in its JSON body.");
         }
     }
 
-    public Object read(RecordShape record) {
+    /** {@code segments} are those of the path's variables. */
+    public Object read(RecordShape record, Map<String, String> segments) {
         ObjectNode fields = JsonNodeFactory.instance.objectNode();
         values.forEach((name, texts) -> {
             RecordShape.Component component = record.component(name);
@@ -92,7 +93,7 @@ public final class QueryParameters {
                 fields.putArray(component.name());
             }
         }
-        return record.read(fields);
+        return PathValues.read(record, segments, fields);
     }
 
     /** A form sends the inputs that are left blank too. That means no value, unless the empty text is one. */
@@ -135,7 +136,7 @@ public final class QueryParameters {
         return present(shape) instanceof ListShape list && list.element() instanceof Scalar element ? element : null;
     }
 
-    private static Shape present(Shape shape) {
+    static Shape present(Shape shape) {
         return shape instanceof OptionalShape optional ? optional.content() : shape;
     }
 }

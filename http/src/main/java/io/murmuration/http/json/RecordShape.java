@@ -49,7 +49,7 @@ public final class RecordShape implements Shape {
     }
 
     /** The component with this name, or an {@link InvalidInput} that lists the known ones. */
-    Component component(String name) {
+    public Component component(String name) {
         Component component = components.get(name);
         if (component == null) {
             String known =

@@ -10,6 +10,7 @@ import io.murmuration.http.json.Constraints.Rules;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,6 +50,18 @@ public final class Schemas {
     /** Like {@link #ofReply}, with constraints, and with a number for a long. */
     public ObjectNode ofRequest(ResolvedType type) {
         return of(type, true, Rules.NONE);
+    }
+
+    /** Like {@link #ofRequest}, without the components that are in the path. */
+    public ObjectNode ofBody(ResolvedType type, List<String> inPath) {
+        if (inPath.isEmpty()) {
+            return ofRequest(type);
+        }
+        Use use = new Use(type, true);
+        String name = unique(simpleName(type) + "Body");
+        ObjectNode schema = described(definitions.putObject(name), descriptionOf(type.getErasedType()));
+        addComponents(schema.setAll(object(use)), (RecordShape) shapeOf(use), true, inPath);
+        return reference(name);
     }
 
     /** The schema of a request's component that is not null. */
@@ -162,7 +175,7 @@ public final class Schemas {
         if (shapeOf(use) instanceof FamilyShape family) {
             families.add(() -> addMembers(schema, use, family));
         } else {
-            addComponents(schema.setAll(object(use)), (RecordShape) shapeOf(use), use.input());
+            addComponents(schema.setAll(object(use)), (RecordShape) shapeOf(use), use.input(), List.of());
         }
         return name;
     }
@@ -185,7 +198,7 @@ public final class Schemas {
                     Scalars.schema("string").put("const", tag).put("pattern", "^" + tag.replace("$", "[$]") + "$");
             addField(variant, FamilyShape.TYPE, fixed, true);
             if (member.shape() instanceof RecordShape record) {
-                addComponents(variant, record, use.input());
+                addComponents(variant, record, use.input(), List.of());
             } else {
                 addField(variant, FamilyShape.VALUE, of(member.type(), use.input(), Rules.NONE), true);
             }
@@ -196,8 +209,11 @@ public final class Schemas {
         });
     }
 
-    private void addComponents(ObjectNode schema, RecordShape record, boolean input) {
+    private void addComponents(ObjectNode schema, RecordShape record, boolean input, List<String> omitted) {
         for (RecordShape.Component component : record.components()) {
+            if (omitted.contains(component.name())) {
+                continue;
+            }
             boolean required = isRequired(record, component);
             ObjectNode field = of(component.type(), input, record.constraints.of(component.name()));
             field = component.nullable() && !required ? orNull(field) : field;
