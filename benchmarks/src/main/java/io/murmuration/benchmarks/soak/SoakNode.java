@@ -32,7 +32,7 @@ final class SoakNode {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
     /** The parent gives up sooner. */
-    private static final Duration VERIFY_TIMEOUT = Duration.ofDays(1);
+    private static final Duration ADMIN_TIMEOUT = Duration.ofDays(1);
 
     private static final String SNAPSHOTS = "murmuration.snapshots";
 
@@ -67,13 +67,14 @@ final class SoakNode {
             case "last" -> total(Status::last);
             case "applied" -> total(Status::applied);
             case "snapshots" -> completedFuture(snapshots(words[1]));
+            case "snapshot" -> sum(replica -> replica.admin().snapshot(ADMIN_TIMEOUT));
             case "compiling" ->
                 completedFuture(ManagementFactory.getCompilationMXBean().getTotalCompilationTime());
             case "caught-up" -> sum(SoakNode::caughtUp);
             case "verify" ->
                 replica(Integer.parseInt(words[1]))
                         .admin()
-                        .verify(VERIFY_TIMEOUT)
+                        .verify(ADMIN_TIMEOUT)
                         .thenApply(comparison -> {
                             check(comparison.consistent(), comparison.toString());
                             return (long) comparison.hashes().size();

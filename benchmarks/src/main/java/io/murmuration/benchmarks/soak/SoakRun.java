@@ -70,6 +70,8 @@ final class SoakRun {
             report.step("Creating %,d accounts, each with a timer.", plan.timers());
             sendAll("the creation of the accounts", plan.timers(), slot -> client.sendUntilApplied(model.create(slot)));
             long rate = measureRate();
+            // Otherwise a short run could refill the wiped node from the log alone.
+            cluster.nodes().forEach(node -> cluster.number(node, "snapshot"));
             SoakMonitor monitor = new SoakMonitor(cluster.nodes(), client, verdict);
             try {
                 load(rate, monitor);

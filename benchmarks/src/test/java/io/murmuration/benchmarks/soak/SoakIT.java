@@ -25,6 +25,8 @@ final class SoakIT {
                 new PrintWriter(out, true),
                 "--seconds=60",
                 "--timers=10000",
+                // Less than the creation of the accounts, so that the refill needs snapshots.
+                "-Dmurmuration.tail-bytes-max=16KiB",
                 "--out=" + directory,
                 "--dir=" + data,
                 "-J-XX:TieredStopAtLevel=1");
@@ -34,7 +36,7 @@ final class SoakIT {
         assertThat(Files.readString(directory.resolve("report.html")))
                 .contains("The soak passed", ">kill and refill n", ">backup<", "late against early", "Keyed against")
                 .containsPattern("after [1-9][\\d,]* deletions and [1-9][\\d,]* timers")
-                .containsPattern("Restart and refill: \\d+ s.*Snapshots installed: \\d")
+                .containsPattern("Restart and refill: \\d+ s[^<]*Snapshots installed: [1-9]")
                 .doesNotContain("ABOVE the container limit");
         assertThat(data).isEmptyDirectory();
     }
