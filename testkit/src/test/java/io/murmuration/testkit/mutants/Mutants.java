@@ -88,6 +88,7 @@ final class Mutants {
         all.addAll(WaitMutants.liveness());
         all.addAll(EntityMutants.writing());
         all.addAll(IndexMutants.all());
+        all.addAll(PartitionMutants.all());
         all.addAll(CallMutants.all());
         all.addAll(SchemaMutants.all());
         all.addAll(OverloadMutants.all());
