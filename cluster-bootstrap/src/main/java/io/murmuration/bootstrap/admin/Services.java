@@ -2,6 +2,7 @@ package io.murmuration.bootstrap.admin;
 
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.LocalService;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServiceList;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.sharding.LocalShards;
 import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.ShardedGroup;
@@ -115,10 +116,12 @@ final class Services {
 
     private static LocalService describe(ShardedService service) {
         LocalShards local = service.admin().local();
+        Partitions partitions = Partitions.of(service.definition().machine());
         return new LocalService(
                 service.group(),
                 service.definition().shards(),
                 service.definition().replicationFactor(),
+                partitions.isDeclared() ? partitions.separator() : null,
                 local.host(),
                 local.problem(),
                 local.groups().stream().sorted().toList(),

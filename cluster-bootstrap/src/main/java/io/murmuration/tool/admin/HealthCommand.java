@@ -6,6 +6,7 @@ import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupStatus;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.Problem;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.ReplicaHealth;
 import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeHealth;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -121,7 +122,7 @@ abstract class HealthCommand<G extends ReplicaHealth> extends ServiceCommand {
         }
         boolean healthy = all.why() == null && !Boolean.TRUE.equals(all.chainExpired());
         for (int i = all.groups().size() - 1; i >= 0; i--) {
-            if (all.groups().get(i).group().matches(name + "-([0-9]+-of-[0-9]+|placement)")) {
+            if (all.groups().get(i).group().matches(name + "-([0-9]+-of-[0-9]+" + Partitions.SUFFIX + "|placement)")) {
                 healthy &= all.groups().get(i).healthy();
             } else {
                 report.json().withArrayProperty("groups").remove(i);

@@ -98,9 +98,10 @@ public final class ShardsCommand extends RemoteCommand {
 
     private void print(ServicePlacement placement) {
         output.line(
-                "%s: %d shards, replication factor %d, placement group on %s",
+                "%s: %d shards%s, replication factor %d, placement group on %s",
                 placement.service(),
                 placement.shards().size(),
+                placement.partitions().isDeclared() ? ", " + placement.partitions() : "",
                 placement.replicationFactor(),
                 names(placement.placementVoters()));
         table("NODE ZONE STATE REPLICAS LEADERS", placement.nodes(), node -> {

@@ -38,9 +38,7 @@ public final class BackupCommand extends BackupTaker {
 
     @Override
     void taken(BackupManifest manifest) {
-        output.line(
-                "Wrote %s: service %s with %,d shards as a consistent cut, %,d bytes.",
-                out, manifest.service(), manifest.shards(), manifest.bytes());
+        output.line("Wrote %s: %s as a consistent cut, %,d bytes.", out, manifest.describe(), manifest.bytes());
         output.document(manifest.json().put("directory", out.toString()).put("bytes", manifest.bytes()));
     }
 

@@ -4,6 +4,7 @@ import io.murmuration.BackupInfo;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.BackupTaken;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.LocalService;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServiceList;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.ByteProgress;
@@ -114,7 +115,9 @@ public abstract class BackupTaker extends RemoteCommand {
 
     private static List<String> groupsOf(LocalService service) {
         int shards = Math.min(service.shards(), ShardedGroup.SHARDS_MAX);
-        return BackupManifest.groupNames(service.service(), shards);
+        Character separator = service.partitionedAt();
+        return BackupManifest.groupNames(
+                service.service(), shards, separator == null ? Partitions.NONE : new Partitions(separator));
     }
 
     private void backUpService(List<NodeClient> nodes, String name, Path out) throws IOException {

@@ -98,12 +98,8 @@ public final class CheckBackupCommand implements Callable<Integer> {
                 .put("shards", manifest.shards())
                 .put("taken", manifest.taken().toString())
                 .put("bytes", manifest.bytes());
+        BackupManifest.put(json, manifest.partitions());
         return String.format(
-                Locale.ROOT,
-                "service %s with %,d shards, taken %s, %,d bytes",
-                manifest.service(),
-                manifest.shards(),
-                manifest.taken(),
-                manifest.bytes());
+                Locale.ROOT, "%s, taken %s, %,d bytes", manifest.describe(), manifest.taken(), manifest.bytes());
     }
 }

@@ -52,7 +52,8 @@ final class ServiceBackup {
     BackupManifest writeTo(Path out) throws IOException {
         Response<ServicePlacement> described = RemoteCommand.firstAnswer(nodes, this::describe);
         int shards = described.value().shards().size();
-        List<String> groups = BackupManifest.groupNames(service, shards);
+        List<String> groups =
+                BackupManifest.groupNames(service, shards, described.value().partitions());
         try (BackupDirectory directory = BackupDirectory.open(out, service)) {
             ReplicaDownloads downloads = new ReplicaDownloads(nodes, groups, this::remaining);
             requireCovered(downloads, described.value(), groups);

@@ -12,12 +12,12 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.SchemaCheck;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
-import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.sharding.shard.ShardGroups;
 import io.murmuration.tool.cli.CommandException;
 import java.util.List;
@@ -114,12 +114,21 @@ final class Application implements AutoCloseable {
     @Nullable
     Layout layout() {
         if (definition instanceof ShardedGroup<?> service) {
-            return new Layout(service.name(), service.shards(), service.replicationFactor());
+            return new Layout(service.name(), service.shards(), service.replicationFactor(), partitions());
         }
-        return definition instanceof Group<?> group ? new Layout(group.name(), 0, Layout.DEFAULT_REPLICAS) : null;
+        return definition instanceof Group<?> group ? Layout.ofGroup(group.name()) : null;
     }
 
-    /** Routes keys and commands for a sharded layout, whose name it need not have. */
+    Partitions partitions() {
+        return Partitions.of(machine);
+    }
+
+    /** Whether its folds call other entities without partitions, which only a single group can run. */
+    boolean needsOneGroup() {
+        return hasEntities() && kinds().hasCalls() && !partitions().isDeclared();
+    }
+
+    /** Routes keys and commands for a sharded layout, whose name and partition rule it need not have. */
     @SuppressWarnings("unchecked") // any entities will do
     ShardedGroup<?> service(Layout layout) {
         ShardSettings settings = new ShardSettings(layout.shards(), layout.replicationFactor());
@@ -131,6 +140,11 @@ final class Application implements AutoCloseable {
                     "A machine without entities does not say how its commands are routed. Name the"
                             + " ShardedGroup in --definition.");
         }
+        if (needsOneGroup()) {
+            throw CommandException.unusable("The machine of --definition has calls but no partitions, so it cannot be"
+                    + " sharded. Add partitionedAt. Or, to move a service into one group, export it with the release"
+                    + " that it runs, and import that with the new Group as --definition.");
+        }
         return ShardedGroup.of(layout.name(), (StateMachine<Entities<Object>>) machine, settings);
     }
 
@@ -140,7 +154,7 @@ final class Application implements AutoCloseable {
             return List.of(Group.of(layout.name(), machine));
         }
         IntFunction<StateMachine<?>> machines = ShardGroups.machinesOf(service(layout));
-        List<String> names = BackupManifest.groupNames(layout.name(), layout.shards());
+        List<String> names = layout.groupNames();
         return IntStream.range(0, layout.shards())
                 .<Group<?>>mapToObj(shard -> Group.of(names.get(shard), machines.apply(shard)))
                 .toList();

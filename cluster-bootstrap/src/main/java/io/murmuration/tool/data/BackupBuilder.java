@@ -17,6 +17,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.CellLayout;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TimerKey;
@@ -95,8 +96,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
         this.layout = plan.layout();
         this.codec = application.codecOf(layout);
         this.service = layout.isSharded() ? application.service(layout) : null;
-        this.groups =
-                layout.isSharded() ? BackupManifest.groupNames(layout.name(), layout.shards()) : List.of(layout.name());
+        this.groups = layout.groupNames();
         this.rows = new Sorter(plan.scratch(), plan.heapBytes());
         this.pending = new PendingOrder(plan.scratch(), plan.heapBytes() / 2);
     }
@@ -108,7 +108,12 @@ final class BackupBuilder implements Item.Sink, Closeable {
         if (source != null) {
             dropped.addAll(source.dropped());
         }
-        reshards = cut.layout().groups() != layout.groups();
+        reshards = !layout.placesLike(cut.layout());
+        Partitions before = cut.layout().partitions();
+        if (cut.layout().isSharded() && layout.isSharded() && !before.equals(layout.partitions())) {
+            warnings.add("The service changes from " + before + " to " + layout.partitions()
+                    + ", as --definition declares. Only a release with the new rule can run it.");
+        }
         if (reshards && !application.hasEntities()) {
             throw CommandException.unusable(
                     "Only entities can move to another number of shards. This machine has one state,"
@@ -116,7 +121,8 @@ final class BackupBuilder implements Item.Sink, Closeable {
         }
         if (service != null && application.hasEntities()) {
             Layout declared = application.layout();
-            placement = new EntityPlacement(service, cut.layout().groups(), declared == null || !declared.isSharded());
+            placement = new EntityPlacement(
+                    service, cut.layout().groups(), before, declared == null || !declared.isSharded());
         }
         IntSummaryStatistics versions =
                 cut.shards().stream().mapToInt(Item.Shard::version).summaryStatistics();
@@ -166,7 +172,8 @@ final class BackupBuilder implements Item.Sink, Closeable {
     }
 
     private UUID idOf(String name) {
-        return UUID.nameUUIDFromBytes((plan.seed() + " " + layout.shards() + " " + name).getBytes(UTF_8));
+        return UUID.nameUUIDFromBytes(
+                (plan.seed() + " " + layout.shards() + layout.partitions().suffix() + " " + name).getBytes(UTF_8));
     }
 
     @Override
@@ -433,7 +440,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
     private BackupInfo writePlacement(Path file, String group) throws IOException {
         UUID id = idOf(group);
         PlacementMap map = PlacementMap.ofExisting(
-                new ServiceIdentity(layout.shards(), layout.replicationFactor(), ShardedGroup.KEY_HASH_VERSION), id);
+                ServiceIdentity.of(layout.shards(), layout.replicationFactor(), layout.partitions()), id);
         Item.Shard start = Item.Shard.empty(0, Item.Shard.LEVEL_MIN);
         Blocks head = NewShard.head(
                 id,

@@ -70,11 +70,11 @@ final class BackupReader {
             for (BackupInfo listed : manifest.groups().subList(0, manifest.shards())) {
                 shards.add(BackupSource.checkListed(backup, manifest, listed, progress));
             }
-            layout = new Layout(manifest.service(), manifest.shards(), manifest.replicationFactor());
+            layout = Layout.of(manifest);
             taken = manifest.taken();
         } else {
             shards.add(BackupSource.check(backup, progress));
-            layout = new Layout(shards.get(0).info().group(), 0, Layout.DEFAULT_REPLICAS);
+            layout = Layout.ofGroup(shards.get(0).info().group());
             taken = shards.get(0).info().taken();
         }
         SqlDates.chooseTimeZone(application);

@@ -74,12 +74,9 @@ public final class CheckReleaseCommand implements Callable<Integer> {
             throws IOException {
         BackupManifest manifest = Files.isDirectory(backup) ? BackupManifest.read(backup) : null;
         Layout stored = manifest != null
-                ? new Layout(manifest.service(), manifest.shards(), manifest.replicationFactor())
-                : new Layout(
-                        BackupFormat.read(backup, OutputStream.nullOutputStream())
-                                .group(),
-                        0,
-                        Layout.DEFAULT_REPLICAS);
+                ? Layout.of(manifest)
+                : Layout.ofGroup(BackupFormat.read(backup, OutputStream.nullOutputStream())
+                        .group());
         Layout declared = Objects.requireNonNullElse(application.layout(), stored);
         ReleaseReport report = new ReleaseReport();
         if (declared.isSharded() != stored.isSharded()) {
@@ -88,6 +85,10 @@ public final class CheckReleaseCommand implements Callable<Integer> {
                     "The backup is of the " + stored.describe() + ", but this release defines the "
                             + declared.describe()
                             + ". Undo that, or move the data with murmuration export and import.");
+            if (application.needsOneGroup()) {
+                report.skipped("A machine with calls but no partitions cannot read shards, so no data was compared.");
+                return report;
+            }
         } else if (manifest != null) {
             Optional.ofNullable(manifest.mismatch(application.service(declared)))
                     .ifPresent(why -> report.add(Verdict.BREAKING, why));

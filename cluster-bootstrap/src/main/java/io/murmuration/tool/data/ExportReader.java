@@ -15,11 +15,13 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.CellLayout;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.CommandException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -91,9 +93,13 @@ final class ExportReader {
 
     private Item.Cut readCut(ExportLine source) throws IOException {
         Instant taken = Instant.ofEpochMilli(source.time("meta.taken"));
-        Layout layout =
-                new Layout(source.text("name"), (int) source.number("meta.shards", 0, ShardedGroup.SHARDS_MAX), (int)
-                        source.number("meta.replicationFactor", 1, ShardedGroup.REPLICAS_MAX));
+        Layout layout = new Layout(
+                source.text("name"),
+                (int) source.number("meta.shards", 0, ShardedGroup.SHARDS_MAX),
+                (int) source.number("meta.replicationFactor", 1, ShardedGroup.REPLICAS_MAX),
+                source.has("meta.partitionedAt")
+                        ? source.parsed("meta.partitionedAt", BackupManifest::partitionsAt)
+                        : Partitions.NONE);
         if (schema != null && source.has("meta.schema")) {
             schema.add(source.parsed("meta.schema", StoredSchema::parse), RowTable.empty(application.codec));
         }

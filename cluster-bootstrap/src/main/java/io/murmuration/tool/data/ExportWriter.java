@@ -9,6 +9,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.TimerKey;
+import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.Output;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -57,6 +58,7 @@ final class ExportWriter implements Item.Sink {
                 .put("shards", layout.shards())
                 .put("replicationFactor", layout.replicationFactor())
                 .put("taken", cut.taken().toString());
+        BackupManifest.put(source, layout.partitions());
         if (cut.schema() != null) {
             source.put("schema", cut.schema().text());
         }

@@ -17,7 +17,7 @@ final class ExportedShards {
     private static final Set<String> OWNED = Set.of("entity", "row", "awaited", "timer", "effect", "idempotency");
 
     private final @Nullable ShardedGroup<?> service;
-    private final int shards;
+    private final Layout layout;
     private final boolean declared;
 
     /** Whether only the lines' shards can reveal own routing, because neither the definition nor the export tells. */
@@ -27,8 +27,10 @@ final class ExportedShards {
     private @Nullable EntityPlacement unmarked;
 
     ExportedShards(Application application, Layout layout) {
-        service = application.hasEntities() && layout.isSharded() ? application.service(layout) : null;
-        shards = layout.groups();
+        service = application.hasEntities() && layout.isSharded() && !application.needsOneGroup()
+                ? application.service(layout)
+                : null;
+        this.layout = layout;
         Layout own = application.layout();
         declared = own != null && own.isSharded();
     }
@@ -52,7 +54,7 @@ final class ExportedShards {
         if (service != null
                 && !service.routesByEntityKey()
                 && !source.at("meta.ownRouting").asBoolean()) {
-            unmarked = new EntityPlacement(service, shards, false);
+            unmarked = new EntityPlacement(service, layout.groups(), layout.partitions(), false);
         }
     }
 
@@ -62,7 +64,7 @@ final class ExportedShards {
                 && !(line.has("shard") && (onlyEvidence || unmarked != null || line.has("meta.placed")))) {
             return Item.NO_SHARD;
         }
-        int shard = (int) line.number("shard", 0, shards - 1L);
+        int shard = (int) line.number("shard", 0, layout.groups() - 1L);
         if (service == null || !OWNED.contains(line.text("record")) || !line.has("key")) {
             return shard;
         }

@@ -98,7 +98,7 @@ final class FeedEnd {
         if (hadEvents) {
             // No consumer has this offset, and one that asks for the start learns that events are missing.
             shard.feed = new FeedLoader(new FeedOffset(1, shard.id.getLeastSignificantBits()), shard::add);
-            warnings.accept("The number of shards changes, so all events are dropped, and the feed restarts empty."
+            warnings.accept("Entities move to other shards, so all events are dropped, and the feed restarts empty."
                     + " Consumers must start from the state, or from the oldest event.");
         } else if (beginsHistory && shard.start.featureLevel() >= FeatureLevel.KEPT_WORK) {
             // A member with 0.4.0 would not take this for the start.
@@ -114,7 +114,7 @@ final class FeedEnd {
         for (String name : retired) {
             Row row = FeedLoader.retired(name);
             shard.add(row.key(), row.value());
-            warnings.accept("The projection " + name + " will not run, because the number of shards has changed."
+            warnings.accept("The projection " + name + " will not run, because entities have changed shards."
                     + " Start it under a new name, with an empty target if it loads the state, and otherwise with"
                     + " startingAt(Feed.OLDEST).");
         }

@@ -2,6 +2,7 @@ package io.murmuration.tool.data;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
@@ -86,8 +87,9 @@ public final class ImportCommand implements Callable<Integer> {
     private void build(Application application, InputText first, Staging staging) throws IOException {
         ExportReader export =
                 files.mayBeExport() && ExportReader.recognizes(first) ? new ExportReader(application, first) : null;
-        Layout layout =
-                layoutOf(application.layout() != null || export == null ? application.layout() : export.layout());
+        Layout layout = layoutOf(
+                application.layout() != null || export == null ? application.layout() : export.layout(),
+                application.partitions());
         Path built = staging.directory().resolve("backup");
         try (BackupBuilder builder = new BackupBuilder(
                 application,
@@ -120,17 +122,18 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private Layout layoutOf(@Nullable Layout known) {
+    private Layout layoutOf(@Nullable Layout known, Partitions partitions) {
         if (known == null && name == null) {
             throw CommandException.unusable(
                     "A StateMachine has no name. Name a ShardedGroup or Group in --definition, or pass"
                             + " --name, and for a service --shards.");
         }
-        Layout base = known != null ? known : new Layout(Objects.requireNonNull(name), 0, Layout.DEFAULT_REPLICAS);
+        Layout base = known != null ? known : Layout.ofGroup(Objects.requireNonNull(name));
         return new Layout(
                 name != null ? name : base.name(),
                 shards != null ? Layout.requireShards(shards) : base.shards(),
-                base.replicationFactor());
+                base.replicationFactor(),
+                partitions);
     }
 
     private void readPlain(Application application, Layout layout, InputText first, Item.Sink sink) throws IOException {

@@ -40,7 +40,8 @@ public final class Resharding implements AutoCloseable {
     public Path apply(Path backup, Path folder, Consumer<String> progress) {
         if (shards == null) {
             if (definition.isGiven()) {
-                throw CommandException.unusable("--definition applies only with --shards. Add that, or remove it.");
+                throw CommandException.unusable("--definition applies only with --shards. Add that, or remove it."
+                        + " To change only the partition rule, pass the current number of shards.");
             }
             return backup;
         }
@@ -50,7 +51,7 @@ public final class Resharding implements AutoCloseable {
                 BackupReader reader = new BackupReader(backup, application, progress);
                 Layout declared = application.layout();
                 Layout base = declared != null && declared.isSharded() ? declared : reader.layout();
-                Layout layout = new Layout(base.name(), count, base.replicationFactor());
+                Layout layout = new Layout(base.name(), count, base.replicationFactor(), application.partitions());
                 staging = Staging.beside(scratch.resolve("murmuration-"
                         + UUID.nameUUIDFromBytes(
                                 folder.toAbsolutePath().toString().getBytes(UTF_8))));

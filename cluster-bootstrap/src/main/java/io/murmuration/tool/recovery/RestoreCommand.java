@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.storage.SuccessorRecords;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.persistence.OfflineStorage;
 import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.backup.AdvanceOption;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class RestoreCommand implements Callable<Integer> {
-    static final Pattern SHARDED = Pattern.compile(".+-([0-9]+-of-[0-9]+|placement)");
+    static final Pattern SHARDED = Pattern.compile(".+-([0-9]+-of-[0-9]+" + Partitions.SUFFIX + "|placement)");
 
     @Parameters(
             paramLabel = "BACKUP",
@@ -248,11 +249,15 @@ public final class RestoreCommand implements Callable<Integer> {
         output.line(
                 "Restored %,d of the %,d shards of service %s, taken %s. Its placement group is on %s.",
                 replicas, manifest.shards(), manifest.service(), manifest.taken(), String.join(", ", placementVoters));
+        if (manifest.partitions().isDeclared()) {
+            output.line("It needs a release with %s.", manifest.partitions());
+        }
         output.line("The layout is %s. Start the nodes only if it is the same on all of them.", service.layout());
         json.put("service", manifest.service())
                 .put("shards", manifest.shards())
                 .put("replicas", replicas)
                 .put("layout", service.layout());
+        BackupManifest.put(json, manifest.partitions());
         placementVoters.forEach(json.putArray("placementVoters")::add);
     }
 }

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Peer;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.persistence.JournalInspection;
 import io.murmuration.persistence.OfflineStorage;
-import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.backup.AdvanceOption;
 import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** One run of {@code murmuration recover --service}. Each group switches atomically, so a run can be repeated. */
 final class ServiceRecovery {
@@ -56,9 +58,11 @@ final class ServiceRecovery {
     }
 
     private void read(JournalInspection inspection) {
-        Pattern form = Pattern.compile(Pattern.quote(service) + "-(?:placement|[0-9]{1,6}-of-([0-9]{1,6}))");
+        Pattern form = Pattern.compile(
+                Pattern.quote(service) + "-(?:placement|[0-9]{1,6}(-of-([0-9]{1,6})" + Partitions.SUFFIX + "))");
         Set<String> others = new TreeSet<>();
-        Set<Integer> counts = new TreeSet<>();
+        // By the text that follows the shard's number in a name.
+        Map<String, Integer> counts = new TreeMap<>();
         for (ReplicaFacts facts : ReplicaFacts.all(inspection)) {
             Matcher name = form.matcher(facts.name().group());
             UUID id = facts.id();
@@ -69,7 +73,7 @@ final class ServiceRecovery {
                     && incarnation != null
                     && !stale.contains(facts.name().group())) {
                 if (name.group(1) != null) {
-                    counts.add(Integer.valueOf(name.group(1)));
+                    counts.put(name.group(1), Integer.valueOf(name.group(2)));
                 }
                 replicas.add(summarize(inspection, facts, new Peer(node, incarnation), id));
             }
@@ -78,7 +82,7 @@ final class ServiceRecovery {
             Matcher name = form.matcher(each.group());
             if (name.matches() && stale.contains(each.group())) {
                 if (name.group(1) != null) {
-                    counts.add(Integer.valueOf(name.group(1)));
+                    counts.put(name.group(1), Integer.valueOf(name.group(2)));
                 }
                 addStale(inspection, each);
             }
@@ -88,8 +92,8 @@ final class ServiceRecovery {
                     + (others.isEmpty() ? "" : "; it holds " + String.join(", ", others))
                     + ". Check --service and --data-dir. If its data is gone, name it in --lost on the survivors.");
         }
-        counts.forEach(
-                count -> groups.addAll(BackupManifest.groupNames(service, count).subList(0, count)));
+        counts.forEach((ending, count) ->
+                IntStream.range(0, count).forEach(shard -> groups.add(service + "-" + shard + ending)));
         groups.add(service + "-placement");
     }
 

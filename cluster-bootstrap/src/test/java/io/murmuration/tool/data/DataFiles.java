@@ -2,6 +2,7 @@ package io.murmuration.tool.data;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.murmuration.machine.internal.Partitions;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,7 +19,7 @@ abstract class DataFiles {
     private int files;
 
     static Layout layout(int shards) {
-        return new Layout("purses", shards, 3);
+        return new Layout("purses", shards, 3, Partitions.NONE);
     }
 
     Path next() {

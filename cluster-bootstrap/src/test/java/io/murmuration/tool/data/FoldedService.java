@@ -166,7 +166,7 @@ final class FoldedService {
 
     Path backUp(Path out) throws IOException {
         UUID id = new UUID(7, out.getFileName().hashCode());
-        List<String> groups = BackupManifest.groupNames(layout.name(), layout.groups());
+        List<String> groups = layout.groupNames();
         List<BackupInfo> infos = new ArrayList<>();
         for (int shard = 0; shard < shards.size(); shard++) {
             AppliedState<?> state = shards.get(shard);
@@ -204,8 +204,7 @@ final class FoldedService {
                     ? BackupManifest.file(
                             backup,
                             BackupManifest.read(backup).id(),
-                            BackupManifest.groupNames(layout.name(), layout.shards())
-                                    .get(shard))
+                            layout.groupNames().get(shard))
                     : backup;
             try (BackupRows rows = new BackupRows(
                     BackupSource.check(file, new ByteProgress(line -> {})).file())) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.sharding.ShardedGroup;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -32,12 +34,16 @@ public record BackupManifest(UUID id, String service, int replicationFactor, Lis
     public static final String FILES_PREFIX = "backup-";
 
     private static final int FORMAT = 1;
+    /** Only for a partitioned service, whose group names an earlier build would report as corruption. */
+    private static final int FORMAT_PARTITIONED = 2;
+
     private static final int BYTES_MAX = 16 << 20;
 
     /** The names of a service's groups, in the order of {@link #groups}. */
-    public static List<String> groupNames(String service, int shards) {
+    public static List<String> groupNames(String service, int shards, Partitions partitions) {
         return Stream.concat(
-                        IntStream.range(0, shards).mapToObj(shard -> service + "-" + shard + "-of-" + shards),
+                        IntStream.range(0, shards)
+                                .mapToObj(shard -> service + "-" + shard + "-of-" + shards + partitions.suffix()),
                         Stream.of(service + "-placement"))
                 .toList();
     }
@@ -50,6 +56,17 @@ public record BackupManifest(UUID id, String service, int replicationFactor, Lis
         return groups.size() - 1;
     }
 
+    /** The rule by which the entities were placed. */
+    public Partitions partitions() {
+        return Partitions.ofGroup(groups.get(0).group());
+    }
+
+    /** Such as {@code service bank with 12 shards}. */
+    public String describe() {
+        return String.format(Locale.ROOT, "service %s with %,d shards", service, shards())
+                + (partitions().isDeclared() ? " and " + partitions() : "");
+    }
+
     /** The file of each shard, by number. */
     public List<Path> shardFiles(Path directory) {
         return groups.subList(0, shards()).stream()
@@ -59,6 +76,12 @@ public record BackupManifest(UUID id, String service, int replicationFactor, Lis
 
     /** Says why a definition cannot run on this service's groups, and what to do; null if it can. */
     public @Nullable String mismatch(ShardedGroup<?> build) {
+        Partitions declared = Partitions.of(build.machine());
+        if (!declared.equals(partitions())) {
+            return "The service " + service + " has " + partitions() + ", but this release declares " + declared
+                    + ", so its nodes would be refused. Undo that, or move the data with murmuration restore --shards "
+                    + build.shards() + " and this release's --definition.";
+        }
         if (build.name().equals(service)
                 && build.shards() == shards()
                 && build.replicationFactor() == replicationFactor) {
@@ -84,11 +107,12 @@ public record BackupManifest(UUID id, String service, int replicationFactor, Lis
     public ObjectNode json() {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
-                .put("format", FORMAT)
+                .put("format", partitions().isDeclared() ? FORMAT_PARTITIONED : FORMAT)
                 .put("backup", id.toString())
                 .put("service", service)
                 .put("shards", shards())
                 .put("replicationFactor", replicationFactor);
+        put(json, partitions());
         ArrayNode array = json.putArray("groups");
         groups.forEach(info -> put(array.addObject(), info));
         return json;
@@ -97,6 +121,23 @@ public record BackupManifest(UUID id, String service, int replicationFactor, Lis
     public static void put(ObjectNode json, BackupInfo info) {
         json.put("group", info.group()).put("groupId", info.groupId()).put("index", info.index());
         json.put("taken", info.taken().toString()).put("bytes", info.bytes());
+    }
+
+    /** Adds nothing for a service without partitions. */
+    public static void put(ObjectNode json, Partitions partitions) {
+        if (partitions.isDeclared()) {
+            json.put("partitionedAt", String.valueOf(partitions.separator()));
+        }
+    }
+
+    /**
+     * Reads the value that {@link #put(ObjectNode, Partitions)} has added, or throws {@link IllegalArgumentException}.
+     */
+    public static Partitions partitionsAt(@Nullable String separator) {
+        if (separator != null && separator.length() != 1) {
+            throw new IllegalArgumentException("A separator is one character.");
+        }
+        return separator == null ? Partitions.NONE : Partitions.at(separator.charAt(0));
     }
 
     /** Fails with a message for the operator. */
@@ -117,15 +158,15 @@ public record BackupManifest(UUID id, String service, int replicationFactor, Lis
     }
 
     private static BackupManifest parse(Path file, JsonNode json) throws IOException {
-        if (json.path("format").asInt() > FORMAT) {
+        if (json.path("format").asInt() > FORMAT_PARTITIONED) {
             throw new IOException(
                     file + " has format version " + json.path("format").asInt() + ", but this build" + " reads version "
-                            + FORMAT + ". Use the build that wrote it, or a later one.");
+                            + FORMAT_PARTITIONED + ". Use the build that wrote it, or a later one.");
         }
         String service = json.path("service").asText();
         int shards = json.path("shards").asInt();
         int factor = json.path("replicationFactor").asInt();
-        if (json.path("format").asInt() != FORMAT
+        if (json.path("format").asInt() < FORMAT
                 || !service.matches("[A-Za-z0-9_-]{1,64}")
                 || shards < 1
                 || shards > ShardedGroup.SHARDS_MAX
@@ -142,7 +183,8 @@ public record BackupManifest(UUID id, String service, int replicationFactor, Lis
                     Instant.parse(group.path("taken").asText()),
                     group.path("bytes").asLong()));
         }
-        if (!groups.stream().map(BackupInfo::group).toList().equals(groupNames(service, shards))) {
+        Partitions partitions = partitionsAt(json.path("partitionedAt").textValue());
+        if (!groups.stream().map(BackupInfo::group).toList().equals(groupNames(service, shards, partitions))) {
             throw invalid(file, "it does not list the " + shards + " shards and the placement group of " + service);
         }
         return new BackupManifest(UUID.fromString(json.path("backup").asText()), service, factor, List.copyOf(groups));

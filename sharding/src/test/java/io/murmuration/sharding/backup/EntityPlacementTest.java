@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.util.Currency;
@@ -42,10 +43,19 @@ final class EntityPlacementTest {
 
     @Test
     void anEntityKeepsItsShardAtAnEqualCount() {
-        var placement = new EntityPlacement(service(Deposit.class, Deposit::account, Deposit::tenant), 4, false);
+        var placement = new EntityPlacement(
+                service(Deposit.class, Deposit::account, Deposit::tenant), 4, Partitions.NONE, false);
         for (int shard = 0; shard < 4; shard++) {
             assertThat(placement.shardOf("ann", shard, true)).hasValue(shard);
         }
+    }
+
+    @Test
+    void theShardOfAPartitionIsNotKeptForAnotherRoutingKey() {
+        var placement = new EntityPlacement(
+                service(Deposit.class, Deposit::account, Deposit::tenant), 4, Partitions.at(':'), false);
+        assertThat(placement.shardOf("T:A", 1, true)).isEmpty();
+        assertThat(placement.refusal("T:A")).contains("The data is partitioned");
     }
 
     @Test
@@ -55,11 +65,11 @@ final class EntityPlacementTest {
                 service(Deposit.class, Deposit::account, each -> each.account().split(":", -1)[0]),
                 service(Deposit.class, Deposit::account, each -> each.account().toLowerCase(Locale.ROOT)),
                 service(Deposit.class, each -> each.tenant() + ":" + each.account(), Deposit::tenant))) {
-            assertThat(new EntityPlacement(service, 4, false).shardOf("T:A", NONE, true))
+            assertThat(new EntityPlacement(service, 4, Partitions.NONE, false).shardOf("T:A", NONE, true))
                     .isEmpty();
-            assertThat(new EntityPlacement(service, 1, false).shardOf("T:A", 0, true))
+            assertThat(new EntityPlacement(service, 1, Partitions.NONE, false).shardOf("T:A", 0, true))
                     .isEmpty();
-            assertThat(new EntityPlacement(service.withSettings(ShardSettings.ofShards(1)), 4, false)
+            assertThat(new EntityPlacement(service.withSettings(ShardSettings.ofShards(1)), 4, Partitions.NONE, false)
                             .shardOf("T:A", 3, true))
                     .hasValue(0);
         }
@@ -68,7 +78,10 @@ final class EntityPlacementTest {
     @Test
     void aFunctionThatDiffersOnlyForALateKeyIsNoticed() {
         var placement = new EntityPlacement(
-                service(Deposit.class, each -> "" + each.number(), each -> "" + each.number() % 100), 1, false);
+                service(Deposit.class, each -> "" + each.number(), each -> "" + each.number() % 100),
+                1,
+                Partitions.NONE,
+                false);
         IntStream.range(0, 100)
                 .forEach(n -> assertThat(placement.shardOf("" + n, NONE, true)).isPresent());
         assertThat(placement.shardOf("100", NONE, true)).isEmpty();
@@ -81,7 +94,7 @@ final class EntityPlacementTest {
                 service(Deposit.class, Deposit::account, Deposit::account),
                 service(Deposit.class, Deposit::account, each -> each.account().toUpperCase(Locale.ROOT)),
                 service(Deposit.class, both, both))) {
-            var placement = new EntityPlacement(service, 1, false);
+            var placement = new EntityPlacement(service, 1, Partitions.NONE, false);
             for (String key : KEYS) {
                 assertThat(placement.shardOf(key, NONE, true)).hasValue(service.shardOf(key));
                 assertThat(placement.shardOf(key, 0, true)).hasValue(service.shardOf(key));
@@ -92,7 +105,7 @@ final class EntityPlacementTest {
     @Test
     void withoutSamplesTheFormerShardsDecide() {
         ShardedGroup<?> service = service(Checked.class, Checked::account, Checked::account);
-        var placement = new EntityPlacement(service, 2, false);
+        var placement = new EntityPlacement(service, 2, Partitions.NONE, false);
         int home = service.withSettings(ShardSettings.ofShards(2)).shardOf("ann");
         assertThat(placement.shardOf("ann", home, true)).hasValue(service.shardOf("ann"));
         assertThat(placement.shardOf("ann", 1 - home, true)).isEmpty();
@@ -119,9 +132,9 @@ final class EntityPlacementTest {
     void commandsThatCheckTheirValuesAreTriedOutToo() {
         Function<Payment, String> account = each -> each.account().text();
         ShardedGroup<?> same = service(Payment.class, account, account);
-        var byAccount = new EntityPlacement(same, 4, false);
+        var byAccount = new EntityPlacement(same, 4, Partitions.NONE, false);
         var byTenant = new EntityPlacement(
-                service(Payment.class, account, each -> each.tenant().text()), 4, false);
+                service(Payment.class, account, each -> each.tenant().text()), 4, Partitions.NONE, false);
         for (int n = 0; n < 20; n++) {
             String key = new UUID(7, n).toString();
             assertThat(byAccount.shardOf(key, NONE, true)).hasValue(same.shardOf(key));

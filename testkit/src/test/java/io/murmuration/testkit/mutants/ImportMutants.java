@@ -18,6 +18,9 @@ final class ImportMutants {
                 Mutant.of("resharding guesses the shard", TOPIC, "commands no longer find their entities")
                         .patch(PLACEMENT, "case OTHER_KEY -> false;", "case OTHER_KEY -> true;")
                         .caughtByUnitTest(TEST + "anotherRoutingKeyPlacesNothingElse"),
+                Mutant.of("import keeps the shards of dropped partitions", TOPIC, "commands miss their entities")
+                        .patch(PLACEMENT, "sourceRule.isDeclared();", "false;")
+                        .caughtByUnitTest(TEST + "theShardOfAPartitionIsNotKeptForAnotherRoutingKey"),
                 Mutant.of("node with a restored namesake reports empty", TOPIC, "the others start without its data")
                         .patch("core/bootstrap/Bootstrap.java", "if (heldBack != null) {", "if (to.isEmpty()) {")
                         .caughtByUnitTest("io.murmuration.core.bootstrap.BootstrapTest#"

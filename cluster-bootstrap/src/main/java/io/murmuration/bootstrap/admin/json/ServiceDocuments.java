@@ -5,6 +5,7 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.murmuration.machine.internal.Partitions;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -22,6 +23,7 @@ public interface ServiceDocuments {
             String service,
             int shards,
             int replicationFactor,
+            @JsonInclude(NON_NULL) @Nullable Character partitionedAt,
             boolean host,
             @Nullable String problem,
             List<String> groups,
@@ -38,6 +40,12 @@ public interface ServiceDocuments {
             List<Node> nodes,
             List<Move> moves,
             List<Shard> shards) {
+        public Partitions partitions() {
+            return shards.isEmpty()
+                    ? Partitions.NONE
+                    : Partitions.ofGroup(shards.get(0).group());
+        }
+
         public record Node(String name, String zone, String state, int replicas, int leaders) {}
 
         public record Move(

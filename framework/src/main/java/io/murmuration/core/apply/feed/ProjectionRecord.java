@@ -30,7 +30,8 @@ public record ProjectionRecord(
         Rebuilds rebuilds,
         String failure) {
     /** Why a target with the data of other shards can be neither rebuilt nor resumed. */
-    public static final String RESHARDED = "The number of shards has changed, so it would count data twice. Start it"
+    public static final String RESHARDED = "The partition rule or the number of shards has changed,"
+            + " so it would count data twice. Start it"
             + " under a new name, and forget this one. First empty its tables or topic, because no reset erases the"
             + " data of other shards. Keep them only if it does not load the state, and you need their events.";
 
