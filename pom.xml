@@ -53,6 +53,7 @@
     <module>examples/locks</module>
     <module>examples/wallets</module>
     <module>examples/shop</module>
+    <module>examples/ledger</module>
     <module>compatibility</module>
   </modules>
 
@@ -95,6 +96,7 @@
     <kafka.version>4.1.1</kafka.version>
     <postgresql.version>42.7.14</postgresql.version>
     <hikari.version>6.3.3</hikari.version>
+    <nimbus.version>10.10</nimbus.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <xchart.version>3.8.8</xchart.version>

@@ -108,6 +108,14 @@
     </dependency>
     <dependency>
       <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-example-ledger</artifactId>
+      <!-- Likewise. -->
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.murmuration</groupId>
       <artifactId>murmuration-benchmarks</artifactId>
       <!-- So that it is built first, and for the libraries that compile the releases' benchmarks. -->
       <version>${project.version}</version>

@@ -1,0 +1,31 @@
+package io.murmuration.examples.ledger;
+
+import io.murmuration.examples.ledger.Tenant.Booked;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
+import java.time.Duration;
+
+/** Defines the service. Each tenant is a partition, so its books and accounts are in one shard. */
+public final class Ledger {
+    private Ledger() {}
+
+    static StateMachine<Entities<Tenant>> machine() {
+        return Tenant.kind()
+                .kind("accounts", Account.kind())
+                .partitionedAt('/')
+                .publishing(Booked.class, Duration.ofDays(7), 1L << 30)
+                .rejectingOnException()
+                .build();
+    }
+
+    public static ShardedGroup<Entities<Tenant>> service(int replicas) {
+        return ShardedGroup.of("ledger", machine(), ShardSettings.ofShards(4).withReplicationFactor(replicas));
+    }
+
+    /** The definition for {@code murmuration export} and {@code import}. */
+    public static ShardedGroup<Entities<Tenant>> service() {
+        return service(3);
+    }
+}

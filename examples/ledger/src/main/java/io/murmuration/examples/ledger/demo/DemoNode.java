@@ -1,0 +1,34 @@
+package io.murmuration.examples.ledger.demo;
+
+import io.murmuration.GroupClient;
+import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.examples.ledger.Ledger;
+import io.murmuration.examples.ledger.LedgerApi;
+import io.murmuration.examples.ledger.auth.Tokens;
+import io.murmuration.http.HttpApi;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.testkit.jvm.JvmChild;
+
+/** Runs a node of the ledger until the demo exits. */
+final class DemoNode {
+    static final ShardedGroup<?> SERVICE = Ledger.service().onRole("ledger");
+    static final String UNSCOPED = "demo.unscoped";
+
+    private DemoNode() {}
+
+    public static void main(String[] arguments) {
+        JvmChild.endWithParent();
+        MurmurationNode.run(arguments, node -> {
+            Tokens tokens = Tokens.start(node);
+            GroupClient ledger = node.start(SERVICE);
+            HttpApi api =
+                    Boolean.getBoolean(UNSCOPED) ? unscoped(node, ledger, tokens) : LedgerApi.of(node, ledger, tokens);
+            JvmChild.ready(api.bind().uri().toString());
+        });
+    }
+
+    /** The planted bug: callers need a token, but may use any tenant. */
+    static HttpApi unscoped(MurmurationNode node, GroupClient ledger, Tokens tokens) {
+        return LedgerApi.operations(node, ledger).bearerTokens(tokens::callerOf).recordingCallers();
+    }
+}

@@ -1,0 +1,157 @@
+package io.murmuration.examples.ledger.demo;
+
+import io.murmuration.examples.ledger.Tenant.Leg;
+import io.murmuration.examples.ledger.Tenant.Pay;
+import io.murmuration.examples.ledger.Tenant.Status;
+import io.murmuration.examples.ledger.demo.Caller.Response;
+import io.murmuration.examples.support.Calls;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+
+/** Users who compete for a few accounts. They tell the model what the ledger has acknowledged. */
+final class Load {
+    static final String BANK = "bank";
+    static final String FEES = "fees";
+
+    private static final String MISSING = "missing";
+    private static final List<String> CUSTOMERS = List.of("ann", "bob", "cy", "dee", "eve");
+
+    private final List<Caller> users;
+    private final Model model;
+    private final AtomicInteger begun = new AtomicInteger();
+    private final Map<String, Integer> outcomes = new ConcurrentHashMap<>();
+
+    Load(List<Caller> users, Model model) {
+        this.users = users;
+        this.model = model;
+    }
+
+    void openAccounts(Caller owner) {
+        open(owner, BANK, 1_000_000_000);
+        open(owner, FEES, 0);
+        for (String customer : CUSTOMERS) {
+            open(owner, customer, 0);
+            deposit(owner, customer, 500);
+        }
+    }
+
+    private void open(Caller owner, String account, long overdraft) {
+        owner.post("/accounts", Map.of("account", account, "overdraft", overdraft))
+                .json();
+        model.opened(owner.tenant(), account, overdraft);
+    }
+
+    /** Runs each user in a thread, for as long as the condition holds. */
+    CompletableFuture<Void> start(long seed, BooleanSupplier goOn) {
+        return Threads.forEach(users, user -> {
+            Random random = new Random(seed + users.indexOf(user));
+            while (goOn.getAsBoolean()) {
+                outcomes.merge(operate(user, random, begun.getAndIncrement()), 1, Integer::sum);
+            }
+        });
+    }
+
+    int begun() {
+        return begun.get();
+    }
+
+    Map<String, Integer> outcomes() {
+        return new TreeMap<>(outcomes);
+    }
+
+    private String operate(Caller user, Random random, int number) {
+        String from = anyOf(CUSTOMERS, random);
+        String to = number % 7 == 0 ? MISSING : anyOf(CUSTOMERS, random);
+        long amount = 1L + random.nextInt(300);
+        return switch (number % 10) {
+            case 0 -> deposit(user, from, 5);
+            case 1, 2 ->
+                pay(user, new Pay(user.tenant(), from, anyOf(users, random).tenant(), to, amount));
+            case 3, 4 -> hold(user, from, to, amount, number % 3);
+            // The debit comes last, so a lack of funds must undo two credits.
+            default -> transfer(user, List.of(new Leg(FEES, 1), new Leg(to, amount), new Leg(from, -amount - 1)));
+        };
+    }
+
+    private static <T> T anyOf(List<T> all, Random random) {
+        return all.get(random.nextInt(all.size()));
+    }
+
+    /** Returns the id of the transfer, which must succeed. */
+    static String credit(Caller user, String account, long amount, String memo) {
+        List<Leg> legs = List.of(new Leg(BANK, -amount), new Leg(account, amount));
+        return user.post("/transfers", Map.of("legs", legs, "memo", memo))
+                .json()
+                .asText();
+    }
+
+    private String deposit(Caller user, String to, long amount) {
+        model.moved(user.tenant(), credit(user, to, amount, "Deposit"), amount, BANK, to, user.name());
+        return "deposited";
+    }
+
+    private String transfer(Caller user, List<Leg> legs) {
+        Response response = user.post("/transfers", Map.of("legs", legs, "memo", "Transfer"));
+        if (isDeclined(response)) {
+            return "declined";
+        }
+        model.transferred(user.tenant(), response.json().asText(), legs, user.name());
+        return "transferred";
+    }
+
+    private String hold(Caller user, String from, String to, long amount, int ending) {
+        String holds = "/accounts/" + from + "/holds";
+        Response held = user.post(holds, Map.of("amount", amount, "ttl", ending == 0 ? "PT1S" : "PT1H"));
+        if (isDeclined(held)) {
+            return "declined";
+        }
+        String id = held.json().asText();
+        if (ending == 0) {
+            return "expired";
+        } else if (ending == 1) {
+            Response captured = user.post(holds + "/" + id + "/capture", Map.of("to", to));
+            if (captured.ok() || !to.equals(MISSING)) {
+                captured.json();
+                model.moved(user.tenant(), id, amount, from, to, user.name());
+                return "captured";
+            }
+        }
+        user.delete(holds + "/" + id).json(); // a rejected capture must have kept the hold
+        return "released";
+    }
+
+    private String pay(Caller user, Pay pay) {
+        Response response = user.post(
+                "/accounts/" + pay.account() + "/payments",
+                Map.of("toTenant", pay.toTenant(), "to", pay.to(), "amount", pay.amount()));
+        if (isDeclined(response)) {
+            return "declined";
+        }
+        String id = response.json().required("id").asText();
+        String status = response.json().required("status").asText();
+        if (status.equals("PENDING")) {
+            status = Calls.until(
+                    "The payment " + id + " does not end",
+                    () -> user.get("/payments/" + id).required("status").asText(),
+                    now -> !now.equals("PENDING"));
+        }
+        Status expected = model.paid(pay, id, user.name());
+        if (!status.equals(expected.name())) {
+            throw new IllegalStateException(pay + " is " + status + ", but should be " + expected + ".");
+        }
+        return status.toLowerCase(Locale.ROOT);
+    }
+
+    /** Any other rejection fails the demo. */
+    private static boolean isDeclined(Response response) {
+        return response.status() == 409
+                && (response.body().contains("lacks funds") || response.body().contains(MISSING + " is unknown"));
+    }
+}

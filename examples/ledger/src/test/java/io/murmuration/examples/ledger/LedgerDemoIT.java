@@ -1,0 +1,53 @@
+package io.murmuration.examples.ledger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.testkit.jvm.JvmCluster;
+import io.murmuration.testkit.jvm.JvmNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+final class LedgerDemoIT {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theDemoPasses() {
+        assertThat(demo(0, "demo", "--operations", "1000"))
+                .containsSubsequence(
+                        "Killed",
+                        "captured=",
+                        "declined=",
+                        "expired=",
+                        "refunded=",
+                        "released=",
+                        "settled=",
+                        "transferred=",
+                        "are zero",
+                        "No tenant reached",
+                        "match the model",
+                        "OK: ");
+    }
+
+    @Test
+    void eachPlantedBugFailsItsCheck() {
+        assertThat(demo(1, "demo", "--operations", "100", "--plant-bug"))
+                .contains(
+                        "FAILED: A trial balance of the 9 accounts of acme-eu",
+                        "FAILED: The isolation check",
+                        "FAILED: The statements differ from the model. They also have Posting[tenant=acme,")
+                .doesNotContain("OK: ");
+    }
+
+    private String demo(int exitCode, String... arguments) {
+        try (JvmCluster jvms = JvmCluster.createIn(directory)) {
+            JvmNode demo = jvms.node("demo", Main.class, arguments).begin();
+            assertThat(demo.awaitExit(Duration.ofMinutes(8))).as(demo::output).isEqualTo(exitCode);
+            return demo.printed() + demo.error();
+        }
+    }
+}
