@@ -153,6 +153,26 @@ class ScopeTest {
     }
 
     @Test
+    void aKeyInADeclaredPathIsConfined() throws IOException {
+        server.close();
+        server = deposits(client())
+                .query(Balance.class)
+                .at(Deposit.class, "POST /wallets/{wallet}")
+                .at(Balance.class, "GET /wallets/{wallet}")
+                .bearerTokens(this::callerOf)
+                .scoping((caller, partition) -> partition.equals(own))
+                .bind();
+        String his = text("/wallets/OTHER%2Fa");
+        assertThat(post(his, "{}")).isEqualTo(FORBIDDEN);
+        assertThat(get(his).summary()).isEqualTo(FORBIDDEN);
+        assertThat(Wire.get(server.port(), his, ANN, "Accept: text/event-stream")
+                        .summary())
+                .isEqualTo(FORBIDDEN);
+        assertThat(post(text("/wallets/OWN%2Fa"), "{'wallet':'OTHER/a'}")).startsWith("400");
+        assertThat(post(text("/wallets/OWN%2Fa"), "{}")).isEqualTo("200 1");
+    }
+
+    @Test
     void aPageMustLieInOneOfTheCallersPartitions() throws IOException {
         deposit("OWN/a", "OTHER/a");
         for (String path : List.of(
