@@ -108,7 +108,9 @@ final class PartitionMoveTest extends DataFiles {
     private Map<String, String> settled(FoldedService service) {
         for (int round = 0; round < 2; round++) {
             for (int shard = 0; shard < service.shards.size(); shard++) {
-                for (long left = Tenants.INTEREST_AFTER.toMillis(); left > 0; left -= LogTime.STEP_MILLIS_MAX) {
+                for (long left = Tenants.INTEREST_AFTER.toMillis();
+                        left > 0 && round == 0;
+                        left -= LogTime.STEP_MILLIS_MAX) {
                     service.pass(shard, LogTime.STEP_MILLIS_MAX);
                 }
                 service.tick(shard);
