@@ -78,7 +78,11 @@ class ScopeTest {
                 .queryUntil(Wallets.Funded.class, this::isFunded)
                 .query(Wallets.ByKey.class)
                 .query(Wallets.ByBalance.class)
-                .feed("deposits", Deposited.class);
+                .feed("deposits", Deposited.class)
+                .named(Balance.class, "balance")
+                .at(Balance.class, "GET /v1/wallets/{wallet}")
+                .feed("declared", Deposited.class)
+                .at(Deposited.class, "GET /v1/deposits");
         // sample scope begins
         api.bearerTokens(this::callerOf) // a name such as "acme/ann"
                 .recordingCallers()
@@ -125,6 +129,15 @@ class ScopeTest {
 
     private int balance(String wallet) {
         return client().query(new Balance(text(wallet))).toCompletableFuture().join();
+    }
+
+    @Test
+    void declaredPathsAreConfinedToo() throws IOException {
+        assertThat(get("/v1/wallets/OWN%2Fa").summary()).isEqualTo("200 0");
+        assertThat(get("/v1/wallets/OTHER%2Fa").summary()).isEqualTo(FORBIDDEN);
+        assertThat(get("/v1/deposits?after=newest").status()).isEqualTo(200);
+        assertThat(Wire.get(server.port(), "/v1/deposits").status()).isEqualTo(401);
+        assertThat(get("/openapi.json").json().findValues("responses")).allMatch(each -> each.has("403"));
     }
 
     @Test
