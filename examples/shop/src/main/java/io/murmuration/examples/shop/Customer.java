@@ -3,6 +3,7 @@ package io.murmuration.examples.shop;
 import io.murmuration.examples.shop.Order.Status;
 import io.murmuration.examples.shop.Product.Release;
 import io.murmuration.examples.shop.Product.Reserve;
+import io.murmuration.examples.shop.Product.Sell;
 import io.murmuration.machine.Answer;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -14,12 +15,17 @@ import io.murmuration.machine.RowPage;
 import io.murmuration.machine.RowRange;
 import io.murmuration.machine.Rows;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A customer, with the cents that it has spent. Its orders are its rows. */
+/**
+ * A customer, with the cents that it has spent. Its orders are its rows.
+ *
+ * <p>The branches for machine version 0 replay logs from below feature level 7. A new service needs none.
+ */
 public record Customer(long spent) {
     public sealed interface Change {
         String customer();
@@ -44,15 +50,16 @@ public record Customer(long spent) {
     public record OrdersOf(String customer, Optional<Status> status, Optional<String> next)
             implements Query<RowPage<Order>> {
         RowRange<Order> range() {
-            return status.map(Order.BY_STATUS::is)
-                    .orElse(Order.BY_TIME.all().descending())
+            return status.map(wanted -> Order.BY_STATUS.is(List.of(wanted)))
+                    .orElse(Order.BY_TIME.all())
+                    .descending()
                     .continuingAt(next);
         }
     }
 
     public record Orders(Status status, Optional<String> next) implements Query<RowPage<Order>> {
         RowRange<Order> range() {
-            return Order.BY_STATUS.is(status).continuingAt(next);
+            return Order.BY_STATUS.is(List.of(status)).descending().continuingAt(next);
         }
     }
     // sample queries ends
@@ -63,12 +70,17 @@ public record Customer(long spent) {
                 .table(Order.TABLE)
                 .index(Order.BY_TIME)
                 .index(Order.BY_STATUS)
+                .index(Order.BY_STATUS_ALONE)
                 .onRows(Place.class, Customer::place)
                 .onAnswer(Reserve.class, Customer::reserved)
+                .onAnswer(Release.class, Customer::released)
                 .onRows(Pay.class, Customer::pay)
-                .onRows(Cancel.class, (it, rows, cancel, meta) -> it.close(rows, cancel.order(), Status.CANCELLED))
-                .onRows(Expire.class, (it, rows, expire, meta) -> it.close(rows, expire.order(), Status.EXPIRED))
+                .onRows(
+                        Cancel.class,
+                        (it, rows, cancel, meta) -> it.close(rows, cancel.order(), Status.CANCELLED, meta))
+                .onRows(Expire.class, (it, rows, expire, meta) -> it.close(rows, expire.order(), Status.EXPIRED, meta))
                 .emitting(Release.class)
+                .emitting(Sell.class)
                 .answeringRows(ShowOrder.class, ShowOrder::customer, (it, rows, q) -> rows.find(Order.TABLE, q.order()))
                 .answeringRows(OrdersOf.class, OrdersOf::customer, (it, rows, query) -> rows.page(query.range()))
                 .pagingRows(Orders.class, Orders::range, (page, query) -> page);
@@ -87,7 +99,8 @@ public record Customer(long spent) {
         rows.put(Order.TABLE, id, new Order(id, Status.RESERVING, meta.time(), items, items.size(), 0));
         var result = Applied.of(this, id).schedule(id, place.payWithin(), new Expire(place.customer(), id));
         for (var item : items.entrySet()) {
-            result = result.request(id, new Reserve(item.getKey(), id, item.getValue()));
+            String key = meta.version() == 0 ? id : item.getKey();
+            result = result.request(key, new Reserve(item.getKey(), id, item.getValue()));
         }
         return result;
         // sample request ends
@@ -97,11 +110,15 @@ public record Customer(long spent) {
     private Applied<Customer, Void> reserved(Rows rows, Reserve reserve, Answer<Long> answer, Meta meta) {
         Long cost = answer.reply();
         if (cost == null) { // the product has rejected it, or the outcome is unknown
-            return close(rows, reserve.order(), Status.OUT_OF_STOCK);
+            return close(rows, reserve.order(), Status.OUT_OF_STOCK, meta);
         }
-        rows.find(Order.TABLE, reserve.order())
-                .filter(Order::isOpen)
-                .ifPresent(order -> rows.put(Order.TABLE, order.id(), order.reserved(cost)));
+        Order order =
+                rows.find(Order.TABLE, reserve.order()).filter(Order::isOpen).orElse(null);
+        if (order != null) {
+            rows.put(Order.TABLE, order.id(), order.reserved(cost));
+        } else if (meta.version() > 0) { // a Reserve of version 0 has another key, so its Release can overtake it
+            return Applied.of(this).emit(reserve.product(), new Release(reserve.product(), reserve.order()));
+        }
         return Applied.of(this);
     }
     // sample answer ends
@@ -113,23 +130,38 @@ public record Customer(long spent) {
         }
         rows.put(Order.TABLE, order.id(), order.with(Status.PAID));
 
-        return Applied.of(new Customer(spent + order.total()))
+        var result = Applied.of(new Customer(spent + order.total()))
                 .cancel(order.id())
                 .publish(new Sold(order.id(), order.items(), order.total()));
+        if (meta.version() > 0) {
+            for (String product : new TreeSet<>(order.items().keySet())) {
+                result = result.emit(order.id(), new Sell(product, order.id()));
+            }
+        }
+        return result;
     }
 
     // sample compensate begins
-    private Applied<Customer, Void> close(Rows rows, String id, Status status) {
+    private Applied<Customer, Void> close(Rows rows, String id, Status status, Meta meta) {
         Order order = rows.find(Order.TABLE, id).filter(Order::isOpen).orElse(null);
         if (order == null) {
             return Applied.rejected(this, "This customer has no such open order.");
         }
-        rows.put(Order.TABLE, id, order.with(status));
+        boolean awaits = status == Status.OUT_OF_STOCK && meta.version() > 0;
+        rows.put(Order.TABLE, id, awaits ? order.releasing(order.items().size()) : order.with(status));
         var result = Applied.of(this).cancel(id);
         for (String product : new TreeSet<>(order.items().keySet())) {
-            result = result.emit(id, new Release(product, id)); // follows the Reserve, which has the same key
+            String key = meta.version() == 0 ? id : product; // that of its Reserve
+            Release release = new Release(product, id);
+            result = awaits ? result.request(key, release) : result.emit(key, release);
         }
         return result;
+    }
+
+    private Applied<Customer, Void> released(Rows rows, Release release, Answer<Void> answer, Meta meta) {
+        rows.find(Order.TABLE, release.order())
+                .ifPresent(order -> rows.put(Order.TABLE, order.id(), order.releasing(order.awaited() - 1)));
+        return Applied.of(this);
     }
     // sample compensate ends
 }

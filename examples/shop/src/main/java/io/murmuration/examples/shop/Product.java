@@ -26,9 +26,11 @@ public record Product(long price, long stock) {
 
     record Release(String product, String order) implements Change, Command<Void> {}
 
+    record Sell(String product, String order) implements Change, Command<Void> {}
+
     public record ShowProduct(String product) implements Query<Product> {}
 
-    private static final Table<Integer> RESERVED = Table.of("reserved", Integer.class); // quantities, by order
+    static final Table<Integer> RESERVED = Table.of("reserved", Integer.class); // quantities, by order
 
     // sample kind begins
     static EntityBuilder<Product> kind() {
@@ -37,6 +39,7 @@ public record Product(long price, long stock) {
                 .on(Restock.class, Product::restock)
                 .onRows(Reserve.class, Product::reserve)
                 .onRows(Release.class, Product::release)
+                .onRows(Sell.class, Product::sell)
                 .answering(ShowProduct.class, ShowProduct::product, (product, query) -> product);
     }
     // sample kind ends
@@ -62,6 +65,11 @@ public record Product(long price, long stock) {
         int reserved = rows.find(RESERVED, release.order()).orElse(0);
         rows.delete(RESERVED, release.order());
         return Applied.of(new Product(price, stock + reserved));
+    }
+
+    private Applied<Product, Void> sell(Rows rows, Sell sell, Meta meta) {
+        rows.delete(RESERVED, sell.order());
+        return Applied.of(this);
     }
     // sample rows ends
 }

@@ -8,7 +8,6 @@ import io.murmuration.examples.shop.Customer.OrdersOf;
 import io.murmuration.examples.shop.Customer.Pay;
 import io.murmuration.examples.shop.Customer.Place;
 import io.murmuration.examples.shop.Customer.ShowOrder;
-import io.murmuration.examples.shop.Order.Status;
 import io.murmuration.examples.shop.Product.Restock;
 import io.murmuration.examples.shop.Product.ShowProduct;
 import io.murmuration.http.HttpApi;
@@ -28,6 +27,7 @@ public final class Shop {
         return Customer.kind()
                 .kind("products", Product.kind())
                 .publishing(Customer.Sold.class, Duration.ofDays(7), 1L << 30)
+                .version(1)
                 .rejectingOnException()
                 .build();
     }
@@ -49,7 +49,7 @@ public final class Shop {
                         Place.class,
                         ShowOrder.class,
                         (place, id) -> new ShowOrder(place.customer(), id),
-                        order -> order.isPresent() && order.get().status() != Status.RESERVING)
+                        order -> order.isPresent() && !order.get().status().isPending())
                 // sample api ends
                 .command(Pay.class)
                 .command(Cancel.class)

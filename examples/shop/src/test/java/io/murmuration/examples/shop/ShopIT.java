@@ -1,6 +1,7 @@
 package io.murmuration.examples.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.murmuration.GroupClient;
@@ -43,6 +44,9 @@ final class ShopIT {
             shop.ready().toCompletableFuture().get(1, TimeUnit.MINUTES);
             assertThat(send(api.resolve("/restock"), "{'product':'tea','price':300,'quantity':3}"))
                     .startsWith("200 ");
+            // Each shard first builds the index.
+            await().atMost(1, TimeUnit.MINUTES)
+                    .until(() -> send(api.resolve("/orders?status=PAID"), null).startsWith("200 "));
             String order = "{'customer':'ann','items':{'tea':2},'payWithin':'PT1H'}";
             assertThat(send(api.resolve("/place"), order)).contains("UNPAID", "\"total\":\"600\"");
             assertThat(send(api.resolve("/place"), order)).contains("OUT_OF_STOCK");

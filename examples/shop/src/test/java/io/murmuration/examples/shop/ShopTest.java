@@ -19,6 +19,7 @@ import io.murmuration.testkit.StateMachineTestKit;
 import io.murmuration.testkit.sim.Report;
 import io.murmuration.testkit.sim.SimulatedCluster;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,13 +30,18 @@ import org.junit.jupiter.api.Timeout;
 final class ShopTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
-    private final ShardedTestKit<Entities<Customer>> stocked =
-            StateMachineTestKit.of(Shop.service(3)).given(new Restock("tea", 300, 5), new Restock("cup", 900, 1));
+    private final ShardedTestKit<Entities<Customer>> stocked = StateMachineTestKit.of(Shop.service(3))
+            .passing(Duration.ZERO)
+            .given(new Restock("tea", 300, 5), new Restock("cup", 900, 1));
 
     private static Order orderIn(ShardedTestKit<?> shop) {
         return shop.answer(new OrdersOf("ann", Optional.empty(), Optional.empty()))
                 .values()
                 .get(0);
+    }
+
+    private static Order orderIn(Entities<Customer> state) {
+        return state.rows(Order.TABLE.all()).values().get(0);
     }
 
     private static void assertState(ShardedTestKit<?> shop, Status status, int tea) {
@@ -69,6 +75,75 @@ final class ShopTest {
     void anOrderCanBeCancelledBeforeItsReservationsArrive() {
         var placed = stocked.given(new Place("ann", Map.of("tea", 2), HOUR));
         assertState(placed.given(new Cancel("ann", orderIn(placed).id())).deliverAll(), Status.CANCELLED, 5);
+    }
+
+    @Test
+    void anOrderIsOutOfStockOnlyWhenItsOtherItemsAreBack() {
+        var shop = StateMachineTestKit.of(Shop.machine())
+                .given(new Restock("cup", 900, 1), new Place("ann", Map.of("cup", 1, "tea", 1), HOUR));
+        for (String key : List.of("cup", "answer/cup", "tea", "answer/tea", "tea", "answer/tea")) {
+            shop = shop.whenDelivered(key).and();
+        }
+        assertThat(orderIn(shop.state()).status()).isEqualTo(Status.RELEASING);
+        shop = shop.whenDelivered("cup").and().whenDelivered("answer/cup").and();
+        assertThat(orderIn(shop.state()).status()).isEqualTo(Status.OUT_OF_STOCK);
+        shop.whenAsked(new ShowProduct("cup")).thenAnswer(new Product(900, 1));
+    }
+
+    @Test
+    void anOrderFindsTheItemsOfItsCustomersCancelledOne() {
+        Place place = new Place("ann", Map.of("cup", 1), HOUR);
+        var shop = StateMachineTestKit.of(Shop.machine()).given(new Restock("cup", 900, 1), place);
+        shop = shop.given(new Cancel("ann", orderIn(shop.state()).id()), place);
+        for (int stock : List.of(0, 1, 0)) {
+            shop = shop.whenDelivered("cup").and();
+            shop.whenAsked(new ShowProduct("cup")).thenAnswer(new Product(900, stock));
+        }
+    }
+
+    @Test
+    void aReleaseThatOvertakesAReservationOfVersion0IsRepeated() {
+        var shop = StateMachineTestKit.ofVersion(Shop.machine(), 0)
+                .given(new Restock("cup", 900, 1), new Place("ann", Map.of("cup", 1), HOUR));
+        String id = orderIn(shop.state()).id();
+        shop = shop.whenActivated(1).and().given(new Cancel("ann", id));
+        for (String key : List.of("cup", id, "answer/" + id, "cup")) {
+            shop = shop.whenDelivered(key).and();
+        }
+        shop.whenAsked(new ShowProduct("cup")).thenAnswer(new Product(900, 1));
+    }
+
+    @Test
+    void ordersOfOneStatusAreListedNewestFirst() {
+        var shop = stocked;
+        for (int count = 0; count < 5; count++) {
+            shop = shop.passing(Duration.ofSeconds(1)).given(new Place("ann", Map.of("tea", 1), HOUR));
+        }
+        assertThat(shop.answer(new OrdersOf("ann", Optional.of(Status.RESERVING), Optional.empty()))
+                        .values())
+                .hasSize(5)
+                .isSortedAccordingTo(Comparator.comparing(Order::placed).reversed())
+                .isEqualTo(shop.answer(new Orders(Status.RESERVING, Optional.empty()))
+                        .values());
+    }
+
+    @Test
+    void aPaidOrderLeavesNoReservation() {
+        var unpaid = stocked.given(new Place("ann", Map.of("tea", 2, "cup", 1), HOUR))
+                .deliverAll();
+        assertThat(reservationsIn(unpaid)).isEqualTo(2);
+        assertThat(reservationsIn(
+                        unpaid.given(new Pay("ann", orderIn(unpaid).id())).deliverAll()))
+                .isZero();
+    }
+
+    private static int reservationsIn(ShardedTestKit<Entities<Customer>> shop) {
+        return shop.states().stream()
+                .mapToInt(shard -> shard.kind("products", Product.class)
+                        .rows(Product.RESERVED.all())
+                        .values()
+                        .size())
+                .sum();
     }
 
     @Test

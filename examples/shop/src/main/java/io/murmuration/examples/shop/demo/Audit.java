@@ -12,7 +12,6 @@ import io.murmuration.examples.support.Calls;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.RowPage;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +20,7 @@ import java.util.stream.Collectors;
 
 /** Compares the shop with the model of its buyers. Each check throws at the first difference. */
 record Audit(GroupClient shop, Buyers buyers) {
-    /** Waits until no order is open, and returns each as its own row has it. */
+    /** Waits until no order is open, and returns each as its own row has it, newest first. */
     List<RowPage.Entry<Order>> settledOrders() {
         List<RowPage.Entry<Order>> all = new ArrayList<>();
         buyers.model().forEach((id, expected) -> {
@@ -29,7 +28,7 @@ record Audit(GroupClient shop, Buyers buyers) {
                     "An order has not settled",
                     () -> Calls.query(shop, new ShowOrder(expected.customer(), id))
                             .orElseThrow(),
-                    now -> now.status() != Status.RESERVING && now.status() != Status.UNPAID);
+                    now -> !now.status().isPending() && now.status() != Status.UNPAID);
             long total = expected.items().entrySet().stream()
                     .mapToLong(item -> (long) Buyers.price(item.getKey()) * item.getValue())
                     .sum();
@@ -40,8 +39,11 @@ record Audit(GroupClient shop, Buyers buyers) {
                     order + " differs from " + expected + ".");
             all.add(new RowPage.Entry<>(expected.customer(), id, order));
         });
-        all.sort(Comparator.<RowPage.Entry<Order>, String>comparing(RowPage.Entry::entity)
-                .thenComparing(RowPage.Entry::key));
+        all.sort(Comparator.comparing(
+                        (RowPage.Entry<Order> order) -> order.value().placed())
+                .thenComparing(RowPage.Entry::entity)
+                .thenComparing(RowPage.Entry::key)
+                .reversed());
         return all;
     }
 
@@ -69,10 +71,7 @@ record Audit(GroupClient shop, Buyers buyers) {
             for (Status status : Status.values()) {
                 requireListed(next -> new OrdersOf(customer, Optional.of(status), next), withStatus(own, status));
             }
-            List<RowPage.Entry<Order>> newestFirst = new ArrayList<>(own);
-            newestFirst.sort(Comparator.comparing(order -> order.value().placed()));
-            Collections.reverse(newestFirst);
-            requireListed(next -> new OrdersOf(customer, Optional.empty(), next), newestFirst);
+            requireListed(next -> new OrdersOf(customer, Optional.empty(), next), own);
         });
     }
 

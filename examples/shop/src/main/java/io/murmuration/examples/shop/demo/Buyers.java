@@ -123,7 +123,7 @@ final class Buyers {
 
     private Status finish(String customer, String id, boolean pays) {
         Optional<Order> order = Calls.retried(timeout -> shop.await(
-                new ShowOrder(customer, id), now -> now.orElseThrow().status() != Status.RESERVING, timeout));
+                new ShowOrder(customer, id), now -> !now.orElseThrow().status().isPending(), timeout));
         if (order.orElseThrow().status() == Status.OUT_OF_STOCK) {
             return Status.OUT_OF_STOCK;
         }
