@@ -75,7 +75,9 @@ final class Failures {
     Problem toProblem(Throwable thrown, Source source, Outcome reached) {
         Throwable failure = cause(thrown);
         if (failure instanceof Refusal refusal) {
-            return reached == Outcome.APPLIED ? afterCommand(refusal.problem()) : refusal.problem();
+            return reached == Outcome.APPLIED && refusal.problem().outcome() == Outcome.NOT_APPLIED
+                    ? afterCommand(refusal.problem())
+                    : refusal.problem();
         } else if (failure instanceof InvalidInput invalid) {
             return Problem.of(Code.INVALID, String.valueOf(invalid.getMessage()))
                     .withField(invalid.pointer());

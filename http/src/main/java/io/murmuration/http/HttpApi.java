@@ -124,6 +124,35 @@ public final class HttpApi {
     }
 
     /**
+     * Exposes a command that starts a workflow, like {@link #commandThenAwait(Class, Class, BiFunction, Predicate)},
+     * but responds with the answer only if the workflow has succeeded. One that has failed gets the status 409, and one
+     * that outlasts the wait gets 504, after which the caller repeats the request with the same key.
+     *
+     * @param type the command's record
+     * @param queryType the class of the query to wait on, which need not be exposed
+     * @param query creates that query from the command and its reply
+     * @param ended tests whether an answer is final. It must remain so while the idempotency key is retained
+     * @param failure returns the reason for the caller if a final answer is a failure, or else nothing
+     * @param <R> the type of the command's reply
+     * @param <C> the type of the command
+     * @param <A> the type of the answer
+     * @param <Q> the type of the query
+     * @return this builder
+     * @since 0.5.0
+     */
+    public <R, C extends Command<R>, A, Q extends Query<A>> HttpApi commandThenAwait(
+            Class<C> type,
+            Class<Q> queryType,
+            BiFunction<? super C, ? super R, Q> query,
+            Predicate<? super A> ended,
+            Function<? super A, Optional<String>> failure) {
+        Calls.Call call = new Workflow<A>(
+                Calls.commandThenAwait(type, query, ended), ended, Objects.requireNonNull(failure, "failure"));
+        changing().add(Operation.Kind.COMMAND_THEN_AWAIT, type, queryType, call);
+        return this;
+    }
+
+    /**
      * Exposes a query. {@code StockOf} becomes {@code GET /stock-of}, whose parameters are the record's components, and
      * {@code POST /stock-of}, whose body has them. A caller can also wait for the answer to change, by a long poll or
      * at {@code GET /stock-of/events}.

@@ -261,7 +261,7 @@ final class OpenApi {
                                 + " A number that is not finite is the string NaN, Infinity or -Infinity."
                                 + (api.access().scope() == null
                                         ? ""
-                                        : " An event named offset has only an id, which skips the events of other partitions.")
+                                        : " An event named offset skips those of other partitions.")
                                 + RECONNECTION)
                 .set("content", content("text/event-stream", event));
         problem(responses, "410", "The events after the offset were trimmed or lost, or the service was resharded.");
@@ -342,7 +342,9 @@ final class OpenApi {
         if (reply == null) {
             response(responses, "204", "Done.");
         } else {
-            String atTimeout = operation.kind().hasCondition() ? ", also if the wait has timed out." : ".";
+            String atTimeout = operation.kind().hasCondition() && !(operation.call() instanceof Workflow<?>)
+                    ? ", also if the wait has timed out."
+                    : ".";
             response(responses, "200", "The reply" + atTimeout)
                     .set("content", content(JSON, schemas.ofReply(reply.type())));
         }

@@ -67,6 +67,7 @@ final class ScopedApiTest {
         HttpApi api(MurmurationNode node, ShardedService contracts, @Value("${tenants.tokens}") String tokens) {
             return HttpApi.of(node.system(), contracts)
                     .command(Sign.class)
+                    .at(Sign.class, "POST /v1/contracts/{contract}/signatures")
                     .configured(ConfigFactory.parseMap(Map.of("tokens-file", tokens)))
                     .recordingCallers()
                     .scoping((caller, partition) -> caller.equals(partition));
@@ -90,9 +91,11 @@ final class ScopedApiTest {
     }
 
     private static HttpResponse<String> sign(HttpApiServers servers, String contract) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(servers.get("api").uri().resolve("/sign"))
+        HttpRequest request = HttpRequest.newBuilder(servers.get("api")
+                        .uri()
+                        .resolve("/v1/contracts/" + contract.replace("/", "%2F") + "/signatures"))
                 .headers("Authorization", "Bearer " + TOKEN, "Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"contract\":\"" + contract + "\"}"))
+                .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
         return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
     }

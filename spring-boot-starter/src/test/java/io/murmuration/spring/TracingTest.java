@@ -249,6 +249,30 @@ final class TracingTest {
                 .containsExactly("await_change accounts total", "http get /total/events");
     }
 
+    @Test
+    void aDeclaredPathIsObservedAsItsTemplate() throws Exception {
+        String trace = "6bf92f3577b34da6a3ce929d0e0e4736";
+        try (HttpServer server = HttpApi.of(member.system(), replica)
+                .query(Total.class)
+                .at(Total.class, "GET /v1/accounts/{account}")
+                .bind()) {
+            HttpRequest request = HttpRequest.newBuilder(server.uri().resolve("/v1/accounts/secret"))
+                    .header("traceparent", "00-" + trace + "-00f067aa0ba902b7-01")
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .build();
+            assertThat(HttpClient.newHttpClient()
+                            .send(request, HttpResponse.BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(200);
+        }
+
+        assertThat(SPANS.getFinishedSpanItems())
+                .filteredOn(span -> span.getTraceId().equals(trace))
+                .noneMatch(span -> span.getAttributes().toString().contains("secret"))
+                .extracting(SpanData::getName)
+                .contains("http get /v1/accounts/{account}");
+    }
+
     private static int deposit(String traceparent) throws Exception {
         try (HttpServer server =
                 HttpApi.of(member.system(), service).command(Deposit.class).bind()) {

@@ -44,14 +44,12 @@ final class ShardedTestKitTest {
 
     @Test
     void deliversWhatAFoldSendsToTheShardOfItsKey() {
-        // sample kit begins
         Credit credit = new Credit("closed-bob", "ann", 30);
         ShardedTestKit<Ledger> kit = StateMachineTestKit.of(service)
                 .when(new Transfer("ann", "closed-bob", 30), then -> then.thenEmitted(credit))
                 .whenDelivered(credit, then -> then.thenRejected("The account is closed."))
                 .deliverAll();
         assertThat(kit.answer(new Balance("ann"))).isZero();
-        // sample kit ends
         assertThat(kit.pending()).isEmpty();
         assertThat(kit.states().get(service.shardOf("ann")).balances()).containsOnlyKeys("ann");
         assertThat(kit.states())

@@ -25,13 +25,17 @@ final class UniqueNameTest {
         }
     }
 
-    record User(String name) {
+    record User(String name, boolean pending) {
         Applied<User, Void> register(Register register, Meta meta) {
-            return Applied.of(this).request(register.user(), new Claim(register.name(), register.user()));
+            if (pending) {
+                return Applied.rejected(this, "Another registration has not ended yet.");
+            }
+            return Applied.of(new User(name, true))
+                    .request(register.user(), new Claim(register.name(), register.user()));
         }
 
         Applied<User, Void> claimed(Rows rows, Claim claim, Answer<Void> answer, Meta meta) {
-            return Applied.of(answer.accepted() ? new User(claim.name()) : this);
+            return Applied.of(new User(answer.accepted() ? claim.name() : name, false));
         }
     }
 
@@ -42,7 +46,7 @@ final class UniqueNameTest {
     static StateMachine<Entities<User>> machine() {
         var names =
                 Entities.startingFrom(new Name(""), Claim.class, Claim::name).on(Claim.class, Name::claim);
-        return Entities.startingFrom(new User(""), Register.class, Register::user)
+        return Entities.startingFrom(new User("", false), Register.class, Register::user)
                 .on(Register.class, User::register)
                 .onAnswer(Claim.class, User::claimed)
                 .kind("names", names)
@@ -59,6 +63,6 @@ final class UniqueNameTest {
         assertThat(kit.states())
                 .flatMap(shard -> shard.page(KeyRange.all()).entries())
                 .map(Page.Entry::entity)
-                .containsExactly(new User("ann"));
+                .containsExactlyInAnyOrder(new User("ann", false), new User("", false), new User("", false));
     }
 }

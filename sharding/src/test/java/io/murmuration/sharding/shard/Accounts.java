@@ -9,7 +9,7 @@ import io.murmuration.sharding.ShardedGroup;
 import java.util.stream.IntStream;
 import org.pcollections.TreePMap;
 
-/** The guide's bank. Accounts whose name starts with "closed" refuse credits, and the others start with 100. */
+/** A bank. Accounts whose name starts with "closed" refuse credits, and the others start with 100. */
 final class Accounts {
     static final long OPENING = 100;
 
@@ -29,7 +29,6 @@ final class Accounts {
         }
     }
 
-    // sample commands begins
     sealed interface BankCommand {
         String account();
     }
@@ -45,12 +44,10 @@ final class Accounts {
     record Credit(String account, String from, long amount) implements BankCommand, Command<Void> {}
 
     record Refund(String account, long amount) implements BankCommand, Command<Void> {}
-    // sample commands ends
 
     record BalanceOf(String account) implements Query<Long> {}
 
     static StateMachine.Builder<Ledger> builder() {
-        // sample folds begins
         return StateMachine.startingFrom(new Ledger(TreePMap.empty()))
                 .emitting(Credit.class)
                 .emitting(Refund.class)
@@ -70,7 +67,6 @@ final class Accounts {
                     return Applied.of(ledger.plus(credit.account(), credit.amount()));
                 })
                 .on(Refund.class, (ledger, refund, meta) -> Applied.of(ledger.plus(refund.account(), refund.amount())));
-        // sample folds ends
     }
 
     static StateMachine<Ledger> machine() {
