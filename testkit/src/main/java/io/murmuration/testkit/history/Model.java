@@ -42,7 +42,8 @@ public interface Model<S> {
     boolean readsOnly(Operation operation);
 
     /**
-     * Returns the partition of an operation, which identifies the object that it accesses.
+     * Returns the partition of an operation, which identifies the object that it accesses. All entities that one
+     * command or query can reach are one object, so return their common partition, such as the tenant.
      *
      * @param operation any operation
      * @return the partition's name; by default, the operation's key

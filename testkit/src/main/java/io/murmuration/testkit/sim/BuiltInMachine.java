@@ -7,6 +7,7 @@ import io.murmuration.testkit.sim.scenario.Dice;
 import io.murmuration.testkit.sim.scenario.Jobs;
 import io.murmuration.testkit.sim.scenario.Registers;
 import io.murmuration.testkit.sim.scenario.Shelves;
+import io.murmuration.testkit.sim.scenario.Tenants;
 import io.murmuration.testkit.sim.scenario.Wallets;
 import io.murmuration.testkit.sim.shards.Accounts;
 import java.util.List;
@@ -36,10 +37,14 @@ enum BuiltInMachine {
     DICE,
     /** The same as a sharded service. */
     SHARDED_DICE,
+    /** Atomic commands, partitions and callers. */
+    LEDGER,
+    /** The same as a sharded service. */
+    SHARDED_LEDGER,
     /** Any other, chosen by the seed. Every third seed is sharded. */
     ALL;
 
-    /** Half of the seeds of {@link #ALL} run the dice. */
+    /** A quarter of the seeds of {@link #ALL} run the ledger, and half of the others the dice. */
     BuiltInMachine ofSeed(long seed) {
         SimRandom random = SimRandom.named(seed, "machine");
         double drawn = random.nextDouble();
@@ -48,6 +53,9 @@ enum BuiltInMachine {
         }
         if (this != ALL) {
             return this;
+        }
+        if (seed % 4 == 0) {
+            return seed % 3 == 0 ? SHARDED_LEDGER : LEDGER;
         }
         if (seed % 3 == 0) {
             return drawn < 0.5
@@ -62,7 +70,8 @@ enum BuiltInMachine {
                 || this == SHARDED_ENTITIES
                 || this == SHARDED_TABLES
                 || this == SHARDED_FEED
-                || this == SHARDED_DICE;
+                || this == SHARDED_DICE
+                || this == SHARDED_LEDGER;
     }
 
     /** Runs one seed. {@code settings} configures everything but the state machine. */
@@ -93,6 +102,11 @@ enum BuiltInMachine {
             SimulatedCluster<?> cluster =
                     isSharded() ? SimulatedCluster.of(tallies.service()) : SimulatedCluster.of(tallies.machine());
             return settings.apply(cluster.withoutEncoding().seed(seed)).runQuietly(tallies);
+        }
+        if (this == LEDGER || this == SHARDED_LEDGER) {
+            Tenants tenants = new Tenants(seed);
+            return settings.apply(clusterOf(tenants).withoutEncoding().seed(seed))
+                    .runQuietly(tenants);
         }
         if (this == SHARDS) {
             Accounts bank = new Accounts(seed);
@@ -130,6 +144,14 @@ enum BuiltInMachine {
                         .atEnd("money is conserved", Wallets::conserveMoney)
                         .atEnd("each wallet is in its shard", wallets::areInTheirShards)
                 : SimulatedCluster.of(wallets.machine()).handling(Wallets.Notice.class, Wallets::handle);
+    }
+
+    private SimulatedCluster<?> clusterOf(Tenants tenants) {
+        return isSharded()
+                ? SimulatedCluster.of(tenants.service())
+                        .keyed(Wallets::key)
+                        .atEnd("tenants are whole, and payments settled", Tenants::areSettled)
+                : SimulatedCluster.of(tenants.machine()).keyed(Jobs::key);
     }
 
     private SimulatedCluster<?> clusterOf(Shelves shelves) {

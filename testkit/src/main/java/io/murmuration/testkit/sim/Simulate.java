@@ -54,6 +54,7 @@ final class Simulate implements Callable<Integer> {
             description = "REGISTERS, JOBS with timers, effects and keys, SHARDS, a whole sharded service, ENTITIES"
                     + " in the heap and on disk, SHARDED_ENTITIES, TABLES with rows, indices and requests,"
                     + " SHARDED_TABLES, FEED with projections, SHARDED_FEED, DICE with random folds, SHARDED_DICE,"
+                    + " LEDGER with atomic commands and partitions, SHARDED_LEDGER,"
                     + " or ALL, of which every third seed is sharded"
                     + " (default: MIXED, one of the first two or DICE for each seed).")
     private BuiltInMachine machine = BuiltInMachine.MIXED;

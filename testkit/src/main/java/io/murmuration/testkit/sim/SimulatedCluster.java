@@ -12,6 +12,7 @@ import io.murmuration.testkit.ProductionCodec;
 import io.murmuration.testkit.sim.UnevaluatedChecks.Kind;
 import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.model.StateInvariant;
+import io.murmuration.testkit.sim.model.Workloads;
 import io.murmuration.testkit.sim.node.Trace;
 import io.murmuration.testkit.sim.random.GroupProfile;
 import io.murmuration.testkit.sim.random.RunningGroup;
@@ -449,7 +450,8 @@ public final class SimulatedCluster<S> {
         }
         // A workload that remembers replies must not see the run start again, or calls to other groups.
         boolean managed = keys != null
-                || seesReplies(workload)
+                || Workloads.authenticates(workload)
+                || Workloads.seesReplies(workload)
                 || releases.stream()
                         .map(StateMachine::options)
                         .anyMatch(options -> options.needsDryRun()
@@ -462,14 +464,6 @@ public final class SimulatedCluster<S> {
                 trace.accept("A fold has scheduled a timer, so the run starts again at the latest feature level.");
             }
             return run(workload, true);
-        }
-    }
-
-    private static boolean seesReplies(Workload workload) {
-        try {
-            return workload.getClass().getMethod("ended", Call.class).getDeclaringClass() != Workload.class;
-        } catch (NoSuchMethodException impossible) {
-            throw new AssertionError(impossible);
         }
     }
 
@@ -524,7 +518,7 @@ public final class SimulatedCluster<S> {
         Trace lines = new Trace(trace);
         Set<Fault> allowed = EnumSet.noneOf(Fault.class);
         allowed.addAll(faults);
-        if (seesReplies(workload)) {
+        if (Workloads.seesReplies(workload)) {
             // Such a workload expects one call at a time from each caller.
             allowed.remove(Fault.OVERLOAD);
         }
@@ -534,7 +528,7 @@ public final class SimulatedCluster<S> {
         }
         Simulation simulation = new Simulation(
                 group,
-                groups == 0 && seesReplies(application.workload()) ? 1 : groups,
+                groups == 0 && Workloads.seesReplies(application.workload()) ? 1 : groups,
                 allowed,
                 callers,
                 application,

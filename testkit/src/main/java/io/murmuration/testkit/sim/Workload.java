@@ -22,6 +22,19 @@ public interface Workload {
     Command<?> next(RandomGenerator random, int caller);
 
     /**
+     * Returns the name under which a command is sent, as an HTTP API that records callers would send it. Folds read it
+     * with {@link io.murmuration.machine.Meta#caller}.
+     *
+     * @param caller the caller's number, from 0
+     * @param command the command that it is about to send
+     * @return the name, or null for none, as from a Java client
+     * @since 0.5.0
+     */
+    default @Nullable String authenticate(int caller, Command<?> command) {
+        return null;
+    }
+
+    /**
      * Returns the query of a caller whose turn it is to read.
      *
      * @param random the only source of randomness that may be used

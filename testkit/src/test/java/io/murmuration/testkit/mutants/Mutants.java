@@ -110,6 +110,7 @@ final class Mutants {
         all.addAll(EntityMutants.pages());
         all.addAll(EntityMutants.unreadable());
         all.addAll(ImportMutants.all());
+        all.addAll(LedgerMutants.all());
         all.addAll(RowMutants.stored());
         all.addAll(RowMutants.leading());
         all.addAll(AvailabilityMutants.lastingFaults());

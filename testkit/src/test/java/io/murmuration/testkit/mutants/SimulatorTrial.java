@@ -9,6 +9,7 @@ import io.murmuration.testkit.sim.feed.Tallies;
 import io.murmuration.testkit.sim.scenario.Dice;
 import io.murmuration.testkit.sim.scenario.Jobs;
 import io.murmuration.testkit.sim.scenario.Shelves;
+import io.murmuration.testkit.sim.scenario.Tenants;
 import io.murmuration.testkit.sim.scenario.Wallets;
 import io.murmuration.testkit.sim.shards.Accounts;
 import java.time.Duration;
@@ -43,6 +44,9 @@ public final class SimulatorTrial implements Trial {
     /** The same for {@link Dice}. */
     static final String DICE = "dice:";
 
+    /** The same for {@link Tenants}. */
+    static final String LEDGER = "ledger:";
+
     private static final Duration TIMEOUT = Duration.ofMillis(100);
     private static final Duration LASTING = Duration.ofSeconds(4);
 
@@ -54,6 +58,7 @@ public final class SimulatorTrial implements Trial {
     private final boolean tables;
     private final boolean feed;
     private final boolean dice;
+    private final boolean ledger;
     private final int waiters;
 
     /**
@@ -74,6 +79,7 @@ public final class SimulatorTrial implements Trial {
         this.entities = faults.contains(ENTITIES);
         this.tables = faults.contains(TABLES);
         this.feed = faults.contains(FEED);
+        this.ledger = faults.contains(LEDGER);
         this.dice = faults.contains(DICE);
         this.waiters = faults.startsWith(WAITERS) ? 8 : 0;
     }
@@ -81,7 +87,9 @@ public final class SimulatorTrial implements Trial {
     @Override
     public @Nullable Finding run(long seed) {
         try {
-            if (dice) {
+            if (ledger) {
+                runLedger(seed);
+            } else if (dice) {
                 runDice(seed);
             } else if (feed) {
                 runFeed(seed);
@@ -115,6 +123,20 @@ public final class SimulatorTrial implements Trial {
                 .lasting(LASTING)
                 .electionTimeout(TIMEOUT)
                 .run(workload);
+    }
+
+    private void runLedger(long seed) {
+        Tenants tenants = new Tenants(seed);
+        if (shards) {
+            SimulatedCluster.of(tenants.service())
+                    .atEnd("tenants are whole, and payments settled", Tenants::areSettled)
+                    .withoutEncoding()
+                    .seed(seed)
+                    .faults(faults)
+                    .run(tenants);
+        } else {
+            runGroup(SimulatedCluster.of(tenants.machine()).keyed(Jobs::key), seed, tenants);
+        }
     }
 
     private void runDice(long seed) {

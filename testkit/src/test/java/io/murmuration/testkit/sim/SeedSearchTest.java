@@ -137,7 +137,25 @@ final class SeedSearchTest {
     @Tag("extended")
     void holdsInMoreSeedsWithEntities() throws InterruptedException {
         searchMachine("ENTITIES", ENTITIES_QUICK_SEEDS + 1, ENTITIES_EXTENDED_SEEDS, 0);
-        searchMachine("SHARDED_ENTITIES", 1, SHARDED_ENTITIES_EXTENDED_SEEDS, 2);
+    }
+
+    @Test
+    @Tag("extended")
+    void holdsWithShardedEntitiesWhoseKeysExpire() throws InterruptedException {
+        Queue<Call> calls = new ConcurrentLinkedQueue<>();
+        searchMachine("SHARDED_ENTITIES", 1, SHARDED_ENTITIES_EXTENDED_SEEDS, 2, cluster -> cluster.calls(calls::add));
+
+        var indicesByKey = calls.stream()
+                .filter(call -> call.key() != null && call.index() > 0)
+                .collect(Collectors.groupingBy(Call::key, Collectors.mapping(Call::index, Collectors.toList())))
+                .values();
+        assertThat(indicesByKey)
+                .as("retries before a key expired")
+                .anyMatch(indices -> Set.copyOf(indices).size() < indices.size());
+        assertThat(indicesByKey)
+                .as("retries after a key expired")
+                .filteredOn(indices -> Set.copyOf(indices).size() > 1)
+                .hasSizeGreaterThan(2);
     }
 
     @Test
@@ -238,6 +256,34 @@ final class SeedSearchTest {
     void holdsInMoreSeedsWithAFeed() throws InterruptedException {
         searchMachine("FEED", 7, SEEDS / 10, 0);
         searchMachine("SHARDED_FEED", SHARDED_FEED_EXTENDED_SEEDS + 1, SEEDS / 100, 0);
+    }
+
+    @Test
+    @Tag("extended")
+    void holdsWithAtomicCommands() throws InterruptedException {
+        searchLedger("LEDGER", 1, 3, 0);
+        searchLedger("SHARDED_LEDGER", 1, 1, 0);
+    }
+
+    @Test
+    @Tag("slow")
+    void holdsInMoreSeedsWithAtomicCommands() throws InterruptedException {
+        searchLedger("LEDGER", 4, SEEDS / 20, 0);
+        searchLedger("SHARDED_LEDGER", 2, SEEDS / 100, 2);
+    }
+
+    private static void searchLedger(String machine, long first, long last, int waiters) throws InterruptedException {
+        Queue<Call> calls = new ConcurrentLinkedQueue<>();
+        searchMachine(machine, first, last, waiters, cluster -> cluster.calls(calls::add));
+
+        assertThat(List.of("Transfer", "Hold", "Pay", "Trial", "Accounts", "Richest", "Statement"))
+                .as("answered by %s", machine)
+                .noneMatch(
+                        type -> groupsThatAnswered(calls, type, answer -> true).isEmpty());
+        assertThat(List.of("Declined[account=a", "Declined[account=journals", "another partition", "still running"))
+                .as("causes in %s", machine)
+                .allMatch(cause ->
+                        calls.stream().anyMatch(call -> (call.rejection() + " " + call.reason()).contains(cause)));
     }
 
     private static Set<String> groupsThatAnswered(Queue<Call> calls, String type, Predicate<Object> answer) {

@@ -113,7 +113,8 @@ public final class ManagedChecker {
         ManagedLog log = logOf(node);
         try {
             if (log != null) {
-                log.folded(new ManagedLog.Fold(command, meta, result));
+                log.folded(new ManagedLog.Fold(
+                        command, meta, result, node.environment().leaderFolds().emitters()));
             }
         } catch (Violation found) {
             // The replica takes it for a failure of the fold, which it may survive.

@@ -15,6 +15,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
@@ -22,6 +23,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.InvalidKeys;
@@ -33,6 +35,7 @@ import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.check.ManagedModel.Effect;
 import io.murmuration.testkit.sim.check.ManagedModel.Timer;
 import io.murmuration.testkit.sim.check.ManagedTally.Counted;
+import io.murmuration.testkit.sim.model.EffectIds;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.model.RuledCells;
@@ -95,7 +98,7 @@ final class ManagedLog {
     private long failedResumesAllowed;
 
     /** A fold that a replica has run, or whose result a leader has logged. */
-    record Fold(Command<?> command, Meta meta, Applied<?, ?> result) {}
+    record Fold(Command<?> command, Meta meta, Applied<?, ?> result, List<CalledFold> emitters) {}
 
     /** Where a group's log begins. */
     record Start(long index, int featureLevel, LogTime time, Object state, ManagedState managed) {}
@@ -200,7 +203,8 @@ final class ManagedLog {
                 () -> what.get() + " with the group id " + fold.meta().group() + " instead of " + id + ".");
         if (index > index()) {
             pass(entry, fold);
-        } else if (!(entry.payload() instanceof Payload.Proposed plain) || KeyedCommand.isKeyed(plain.command())) {
+        } else if (!(entry.payload() instanceof Payload.Proposed plain)
+                || KeyedCommand.isKeyed(SourcedCommand.unwrap(plain.command()))) {
             require(passedAt(index).folded(), Invariant.MANAGED_STATE, () -> what.get() + " by only some replicas.");
         }
         int version = passedAt(index).summary().version();
@@ -232,7 +236,7 @@ final class ManagedLog {
             SystemCommand intervention = SystemCommand.of(proposed.command());
             boolean admitted = interventions.admits(proposed);
             if (intervention == null) {
-                keyReused = propose(entry, proposed.command(), aborted, fold);
+                keyReused = propose(entry, SourcedCommand.unwrap(proposed.command()), aborted, fold);
             } else if (admitted) {
                 intervene(entry, intervention);
             }
@@ -582,7 +586,10 @@ final class ManagedLog {
             } else if (action instanceof Action.Emit emit) {
                 effects++;
                 Effect effect = new Effect(
-                        emit.key(), fold.meta().id(-effects), fold.meta().index(), emit.effect());
+                        emit.key(),
+                        EffectIds.of(fold.meta(), fold.emitters(), effects - 1),
+                        fold.meta().index(),
+                        emit.effect());
                 require(tally.isNew(effect.id()), Invariant.EFFECT_ID, () -> effect + " has another effect's id.");
                 emitted.put(effect.id(), effect);
                 model.emit(effect);
@@ -647,7 +654,7 @@ final class ManagedLog {
     }
 
     private boolean throwsInAny(Entry entry, Command<?> command) {
-        Meta meta = time.meta(entry.index(), entry.term(), id, model.version);
+        Meta meta = RecordedCallers.of(entry, time.meta(entry.index(), entry.term(), id, model.version));
         Object before = group.hasRows() ? RuledCells.of(state, new FoldRules(true, true, keepsWork())) : state;
         return group.releases().stream().anyMatch(release -> throwsIn(release, before, command, meta));
     }

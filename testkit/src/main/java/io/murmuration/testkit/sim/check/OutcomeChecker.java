@@ -12,6 +12,7 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.testkit.Incomparable;
 import io.murmuration.testkit.sim.Violation;
+import io.murmuration.testkit.sim.model.FoldModel;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.OperatorCall;
 import io.murmuration.testkit.sim.model.SimCall;
@@ -114,6 +115,7 @@ final class OutcomeChecker {
         smallReplyCache = node.environment().limits().machine().sessions().bytes() < Sessions.BYTES_MAX
                 || node.environment().memoryBytesMax() < Long.MAX_VALUE;
         SimCall call = callAt(meta.index());
+        RecordedCallers.require(call == null ? null : call.name, meta);
         if (call != null
                 && result.reply() == null
                 && result.reason() == null
@@ -137,6 +139,7 @@ final class OutcomeChecker {
             if (call != null) {
                 tookEffect(call, index);
             }
+            FoldModel.check(before, command, meta, result);
             requireInvariants(command, index, result.state());
         } else if (first.command() != command) {
             throw Invariant.STATE_MACHINE_SAFETY.violatedBy(node.name() + " applied " + command + " at index " + index

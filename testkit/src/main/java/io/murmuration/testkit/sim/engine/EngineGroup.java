@@ -153,7 +153,9 @@ public abstract class EngineGroup implements Environment {
     /** Refused data stays refused, so the budget grows when the faults end. */
     @Override
     public long heapBytesMax() {
-        return engine.isCalm() || memoryBytesMax() == Long.MAX_VALUE ? Long.MAX_VALUE : 5 * memoryBytesMax();
+        return engine.isCalm() || memoryBytesMax() == Long.MAX_VALUE
+                ? Long.MAX_VALUE
+                : Math.max(5 * memoryBytesMax(), profile.heapBytesMin());
     }
 
     @Override

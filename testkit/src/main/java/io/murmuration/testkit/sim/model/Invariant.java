@@ -17,6 +17,7 @@ public enum Invariant {
     STATE_IS_A_VALUE("A state is never modified after a fold has received or returned it."),
     SAME_STATE("Replicas that applied the same entries have the same state and gave the same replies (§2)."),
     LOGGED_RESULT("After an entry with a result, every replica has the state that the leader's fold has returned."),
+    ATOMIC("A command and those that it calls take effect together or not at all, each for its own entity."),
     SAME_HASH("A comparison of states reports the same hash for all members at one index."),
     PURGED("After a purge, no member's disk has data that was deleted or replaced before it."),
     ENTRIES_BY_LEADER("Only the leader of a term creates entries of that term (§5.2)."),

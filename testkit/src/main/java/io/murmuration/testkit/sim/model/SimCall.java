@@ -44,6 +44,9 @@ public final class SimCall {
     /** The command's idempotency key, or null. Set before the call is submitted. */
     public @Nullable String key;
 
+    /** The authenticated name under which the command is sent, or null. */
+    public @Nullable String name;
+
     /** The query of a read, or null if it returns the whole state. */
     public @Nullable Query<?> query;
 

@@ -155,7 +155,7 @@ public final class SimCodec implements Codec {
 
     /** The call that submitted a logged command, or null. */
     public @Nullable SimCall callOf(Encoded logged) {
-        return calls.get(KeyedCommand.commandOf(logged));
+        return calls.get(KeyedCommand.commandOf(SourcedCommand.unwrap(logged)));
     }
 
     /** Whether two fingerprints belong to equal commands, in whichever layouts. */

@@ -81,7 +81,7 @@ public record SimGroup(
     }
 
     @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
-    private @Nullable Object initialEntity() {
+    public @Nullable Object initialEntity() {
         EntityState<?> entities = EntityState.in(machine().initial());
         return entities == null ? null : entities.schema().initial();
     }
@@ -106,6 +106,13 @@ public record SimGroup(
 
     public boolean hasEntities() {
         return machine().options().entities();
+    }
+
+    /** Whether a release declares calls between entities. */
+    public boolean hasCalls() {
+        return hasEntities()
+                && releases.stream()
+                        .anyMatch(release -> States.kinds(release.initial()).hasCalls());
     }
 
     /** Whether commands must wait for the latest feature level. */

@@ -61,7 +61,15 @@ final class EntityFolds implements StateMachine.Observer {
         Object own = node.environment().unwrapped(command);
         String key = after.schema().commands().isInstance(own) ? after.schema().keyOf(own) : null;
         node.environment().checked(() -> {
-            if (key != null) {
+            if (node.group().hasCalls()) {
+                // Only its command tells which of an entry's folds has scheduled a timer.
+                for (Action action : result.actions()) {
+                    if (action instanceof Action.Schedule timer
+                            && after.schema().commands().isInstance(timer.command())) {
+                        requireOwnTimers(Objects.requireNonNull(after.schema().keyOf(timer.command())), List.of(timer));
+                    }
+                }
+            } else if (key != null) {
                 requireOwnTimers(key, result.actions());
             }
             requireBounded(Objects.requireNonNull(RowTable.of(before)), Objects.requireNonNull(RowTable.of(after)));

@@ -6,6 +6,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
+import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.testkit.sim.model.Invariant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderFolds {
     private final Map<Position, Evaluation> folds = new HashMap<>();
     private final Set<Position> committed = new HashSet<>();
+    private List<CalledFold> reported = List.of();
 
     /**
      * A fold in a dry run, with plain states.
@@ -29,7 +31,13 @@ public final class LeaderFolds {
      * @param written the keys of the cells that it has written
      */
     record Evaluation(
-            int release, Command<?> command, Meta meta, Object before, Applied<?, ?> result, List<byte[]> written) {
+            int release,
+            Command<?> command,
+            Meta meta,
+            Object before,
+            Applied<?, ?> result,
+            List<byte[]> written,
+            List<CalledFold> emitters) {
         Evaluation leadingTo(Object state) {
             return new Evaluation(
                     release,
@@ -37,7 +45,8 @@ public final class LeaderFolds {
                     meta,
                     before,
                     new Applied<>(state, result.reply(), result.reason(), result.rejection(), result.actions()),
-                    written);
+                    written,
+                    emitters);
         }
     }
 
@@ -62,9 +71,16 @@ public final class LeaderFolds {
                     node.label() + " commits " + EventFormatter.of(entry) + ", which no leader has evaluated there.");
         }
         if (committed.add(position)) {
+            reported = fold.emitters();
             node.environment().observer().folded(node, fold.command(), fold.meta(), fold.before(), fold.result());
+            reported = List.of();
         }
         return fold;
+    }
+
+    /** The called folds behind the effects of the fold that is being reported. */
+    public List<CalledFold> emitters() {
+        return reported;
     }
 
     boolean isAnyCommitted() {

@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.rows.RowFormat;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
@@ -12,11 +13,13 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.KeyPrefixes;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.Incomparable;
 import io.murmuration.testkit.sim.Violation;
+import io.murmuration.testkit.sim.model.EffectIds;
 import io.murmuration.testkit.sim.model.FoldInterceptor;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.States;
@@ -32,6 +35,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -109,7 +113,14 @@ final class ResultChecker implements FoldInterceptor {
         writes.forEach(write -> recent = recent.with(recent.cell(write.edit().key()), write.entity(), 1));
         dryRun.put(
                 meta.index(),
-                new Evaluation(node.release(), command, meta, before, result, written(result, meta))
+                new Evaluation(
+                                node.release(),
+                                command,
+                                meta,
+                                before,
+                                result,
+                                written(result, meta),
+                                EffectIds.emitters(result.state(), meta))
                         .leadingTo(States.with(result.state(), recent)));
         return result;
     }
@@ -208,6 +219,7 @@ final class ResultChecker implements FoldInterceptor {
         }
         Object live = machine.state();
         Object after = leader.result().state();
+        requireOwners(live, leader);
         boolean same = States.cells(live).size() == States.cells(after).size()
                 && valuesOf(live, leader.written()).equals(valuesOf(after, leader.written()));
         if (same && index - checkedAt >= FULL_CHECK_INTERVAL) {
@@ -220,6 +232,30 @@ final class ResultChecker implements FoldInterceptor {
         if (!same) {
             throw Invariant.LOGGED_RESULT.violatedBy(node.label() + " has " + node.state() + " at index " + index
                     + ", but the leader's fold of " + leader.command() + " has returned " + after + ".");
+        }
+    }
+
+    /** An export and a resharding put each effect with its owner. */
+    private void requireOwners(Object live, Evaluation leader) {
+        if (leader.emitters().isEmpty()) {
+            return;
+        }
+        Map<UUID, byte[]> owners = new HashMap<>();
+        byte[] from = {KeyPrefixes.NO_ENTITY, KeyPrefixes.EFFECT, 0};
+        byte[] until = {KeyPrefixes.NO_ENTITY, KeyPrefixes.EFFECT + 1};
+        var unused = node.disk()
+                .tables()
+                .inspect(() -> Optional.ofNullable(States.cells(live).scan(from, until, false, cell -> {
+                    owners.put(RowFormat.effect(cell.stored()).id(), RowFormat.owner(cell.stored()));
+                    return true;
+                })));
+        for (int at = 0; at < leader.emitters().size(); at++) {
+            if (!Arrays.equals(
+                    owners.get(EffectIds.of(leader.meta(), leader.emitters(), at)),
+                    leader.emitters().get(at).entity())) {
+                throw Invariant.ATOMIC.violatedBy(node.label() + " does not keep effect " + at + " of "
+                        + leader.command() + " under the called entity that has emitted it.");
+            }
         }
     }
 

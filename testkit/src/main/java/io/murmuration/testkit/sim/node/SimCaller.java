@@ -15,6 +15,7 @@ import io.murmuration.core.client.HashCollector;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.data.Purge;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.FromCaller;
 import io.murmuration.testkit.sim.model.OperatorCall;
 import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.model.SimCodec;
@@ -78,7 +79,8 @@ final class SimCaller implements Executor {
                 throw new IllegalArgumentException(
                         "No fold for the workload's command " + command + "; add one to the state machine.");
             }
-            return codec.asking(call, node.release(), () -> submitter.ask(call.key, command, timeout));
+            Command<?> sent = call.name == null ? command : new FromCaller<>(call.name, command);
+            return codec.asking(call, node.release(), () -> submitter.ask(call.key, sent, timeout));
         }
         return submitter.call(
                 timeout,

@@ -80,7 +80,7 @@ public final class FaultProfile {
     /** Whether leaders automatically replace members that have lost their disks, in runs with membership changes. */
     public final boolean replacesLost;
     /** Most runs take frequent snapshots. Some have little memory for the log, or expire sessions early. */
-    public final NodeLimits limits;
+    public NodeLimits limits;
 
     /** Null unless the run checks availability. */
     public final @Nullable SteadyLoad steady;
@@ -91,6 +91,7 @@ public final class FaultProfile {
     private final Set<Fault> allowed;
     private final long[] distances = new long[ZONES];
     private long memoryBytesMax = Long.MAX_VALUE;
+    private long heapBytesMin;
 
     /** Admin requests, which are chosen after the other faults. */
     private static final Set<Fault> ADMIN_REQUESTS = EnumSet.of(Fault.CHANGE_MEMBERS, Fault.HAND_OVER);
@@ -164,6 +165,12 @@ public final class FaultProfile {
         if (draw(Fault.SCARCE_MEMORY, LATER)) {
             // The budget is about the size of the logs of a short run.
             memoryBytesMax = (long) rate(Fault.SCARCE_MEMORY, 4_000, 400_000, SimRandom.named(seed, "memory"));
+            if (group.initialEntity() instanceof NodeLimits.LongTail && memoryBytesMax > 40_000) {
+                // The snapshot must be several times as large as the log's share of the heap.
+                heapBytesMin = 5 * memoryBytesMax;
+                memoryBytesMax = 2_500;
+                limits = limits.withLongTail();
+            }
         }
         if (draw(Fault.DISTANCE, LATER)) {
             // Each pair of zones has its own delay, so that one follower may be near.
@@ -266,6 +273,11 @@ public final class FaultProfile {
     /** The one-way delay between two nodes, in addition to {@link #hop}. */
     public long distance(int from, int to) {
         return from % ZONES == to % ZONES ? 0 : distances[(from + to) % ZONES];
+    }
+
+    /** The heap of a run in which only the logs are short of memory, or else 0. */
+    public long heapBytesMin() {
+        return heapBytesMin;
     }
 
     public long memoryBytesMax() {

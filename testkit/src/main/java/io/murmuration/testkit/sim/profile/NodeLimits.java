@@ -19,6 +19,14 @@ public record NodeLimits(
     /** The largest snapshot. */
     public static final long SNAPSHOT_BYTES_MAX = 1 << 20;
 
+    /** The initial entity of a machine that has runs which limit the tail only by the logs' scarce memory. */
+    public interface LongTail {}
+
+    /** Returns a copy with a tail that is larger than any snapshot. */
+    NodeLimits withLongTail() {
+        return new NodeLimits(gatewayBytesMax, logBytesMax, SNAPSHOT_BYTES_MAX, chunkBytes, machine);
+    }
+
     /** Returns a copy with other state machine settings. */
     NodeLimits with(MachineSettings other) {
         return new NodeLimits(gatewayBytesMax, logBytesMax, tailBytesMax, chunkBytes, other);

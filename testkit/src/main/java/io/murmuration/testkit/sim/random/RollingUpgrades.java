@@ -7,6 +7,7 @@ import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.model.SimGroup;
+import io.murmuration.testkit.sim.model.Workloads;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.profile.SimRandom;
@@ -44,9 +45,12 @@ final class RollingUpgrades {
     /** Processes that start before this time stay at level 6, where all replicas fold and a timer builds indices. */
     private final long describedFrom;
 
+    /** Calls and callers are refused below the latest level. */
+    private final boolean latestOnly;
+
     private boolean calm;
 
-    RollingUpgrades(Simulation simulation, SimGroup group, boolean managed, SimRandom random) {
+    RollingUpgrades(Simulation simulation, SimGroup group, SimApplication application, SimRandom random) {
         int nodes = group.names().size();
         this.releases = new int[nodes];
         this.variants = group.hasRandomFolds() ? Redeployment.RandomFolds.VARIANTS : 1;
@@ -56,7 +60,8 @@ final class RollingUpgrades {
         this.engine = simulation.engine();
         this.random = random;
         this.active = simulation.profile().has(Fault.UPGRADE);
-        this.mixesLevels = active && !group.needsLatestLevel();
+        this.latestOnly = group.hasCalls() || Workloads.authenticates(application.workload());
+        this.mixesLevels = active && !latestOnly && !group.needsLatestLevel();
         SimRandom late = engine.random("stored schema");
         this.describedFrom = group.hasSameFolds() && !group.redeploysIndices() && late.nextBoolean()
                 ? late.between(0, UNDESCRIBED_TIMEOUTS * simulation.profile().timeout)
@@ -64,7 +69,9 @@ final class RollingUpgrades {
         this.levels = new int[nodes];
         Arrays.fill(
                 levels,
-                managed || simulation.profile().has(Fault.LATEST_LEVEL) ? FeatureLevel.LATEST : FeatureLevel.BASE);
+                application.managed() || simulation.profile().has(Fault.LATEST_LEVEL)
+                        ? FeatureLevel.LATEST
+                        : FeatureLevel.BASE);
         this.pickedBy = new long[nodes];
         Arrays.fill(pickedBy, -1);
     }
@@ -98,8 +105,12 @@ final class RollingUpgrades {
             if (planned && !calm) {
                 // The first restart upgrades a node, from a level that has all that the application uses.
                 int old = simulation.managed() ? FeatureLevel.PENDING_WORK : FeatureLevel.BASE;
-                levels[node.number()] =
-                        process > 1 || node.group().hasRows() || node.group().hasFeed() ? FeatureLevel.LATEST : old;
+                levels[node.number()] = process > 1
+                                || latestOnly
+                                || node.group().hasRows()
+                                || node.group().hasFeed()
+                        ? FeatureLevel.LATEST
+                        : old;
             } else if (!calm && engine.now() < describedFrom) {
                 levels[node.number()] = FeatureLevel.CHECKED_REPLAY;
             }

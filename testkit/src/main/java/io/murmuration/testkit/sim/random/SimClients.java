@@ -230,6 +230,7 @@ public final class SimClients implements CallLog {
         SimCall call =
                 new SimCall(history.size() + 1, caller, node.name(), command, local, group.now(), timeout, floor);
         call.key = key;
+        call.name = command == null ? null : application.workload().authenticate(caller % requestedCount, command);
         if (caller < count) {
             current[caller] = call;
         }

@@ -75,7 +75,7 @@ public final class Simulation implements Deployment {
         this.tables =
                 new TableProfile(Objects.requireNonNull(named.machine().initial()), seed, profile.has(Fault.DISTANCE));
         this.managed = application.managed();
-        this.upgrades = new RollingUpgrades(this, named, managed, engine.random("upgrades"));
+        this.upgrades = new RollingUpgrades(this, named, application, engine.random("upgrades"));
         this.receivers = new EffectReceivers(this, application.handlers(), engine.random("receivers"));
         this.injector = new FaultInjector(
                 this, profile, engine.random("faults"), new NodeDownHints(this, allowed, engine.random("hints")));

@@ -111,9 +111,11 @@ public final class Wallets implements Workload {
         this.rejects = random.chance(0.6);
         this.backlog = random.chance(0.3) ? 40 : 1_000;
         this.shards = random.nextInt(2, 4);
-        // The checks of a sharded service expect that no key is dropped.
-        boolean expires = !sharded && random.chance(0.5);
-        this.keyTime = expires ? Duration.ofMillis(random.nextInt(200, 5_000)) : Duration.ofHours(24);
+        boolean expires = random.chance(0.5);
+        this.keyTime = expires
+                ? Duration.ofMillis(sharded ? random.nextInt(50, 1_000) : random.nextInt(200, 5_000))
+                : Duration.ofHours(24);
+        // The checks of a sharded service need the history in each reply, which a full table would drop.
         this.fewKeys = !sharded && random.chance(0.4);
         this.refusesKeys = expires && fewKeys && random.nextBoolean();
     }

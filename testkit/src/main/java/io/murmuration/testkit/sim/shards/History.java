@@ -1,7 +1,10 @@
 package io.murmuration.testkit.sim.shards;
 
+import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
+import io.murmuration.testkit.sim.model.FoldModel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -12,26 +15,44 @@ import org.jspecify.annotations.Nullable;
  * every snapshot, recovery and rollback. Immutable, and equal on all replicas that have applied the same entries.
  */
 final class History {
-    static final History EMPTY = new History(null, 0, 0, 0, null, List.of());
+    static final History EMPTY = new History(null, 0, 0, 0, null, null, List.of());
 
     final @Nullable History previous;
     final int length;
     final long hash;
     final long index;
+    final @Nullable Fold fold;
     final @Nullable Command<?> command;
     final List<TracedService.Parcel> sent;
+
+    /** What the application's fold has received and returned, without the state. */
+    record Fold(Command<?> command, Meta meta, Applied<?, ?> result) {
+        Fold {
+            result = withState("", result);
+        }
+
+        void compareWithModel(Object before, Object after) {
+            FoldModel.check(before, command, meta, withState(after, result));
+        }
+
+        private static Applied<?, ?> withState(Object state, Applied<?, ?> result) {
+            return new Applied<>(state, result.reply(), result.reason(), result.rejection(), result.actions());
+        }
+    }
 
     private History(
             @Nullable History previous,
             int length,
             long hash,
             long index,
+            @Nullable Fold fold,
             @Nullable Command<?> command,
             List<TracedService.Parcel> sent) {
         this.previous = previous;
         this.length = length;
         this.hash = hash;
         this.index = index;
+        this.fold = fold;
         this.command = command;
         this.sent = sent;
     }
@@ -49,8 +70,12 @@ final class History {
         return mixed;
     }
 
-    History then(long nextHash, Meta meta, Command<?> next, List<TracedService.Parcel> parcels) {
-        return new History(this, length + 1, nextHash, meta.index(), next, List.copyOf(parcels));
+    History then(long nextHash, Fold folded, Command<?> next, List<TracedService.Parcel> parcels) {
+        return new History(this, length + 1, nextHash, folded.meta().index(), folded, next, List.copyOf(parcels));
+    }
+
+    Duration elapsed() {
+        return fold == null ? Duration.ZERO : fold.meta().elapsed();
     }
 
     boolean startsWith(History prefix) {

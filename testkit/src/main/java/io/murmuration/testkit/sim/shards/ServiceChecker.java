@@ -9,13 +9,13 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
-import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.shard.ShardState;
+import io.murmuration.testkit.sim.check.RecordedCallers;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.StateInvariant;
@@ -156,6 +156,7 @@ final class ServiceChecker implements SimObserver {
     @Override
     public void folded(SimNode node, Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
         if (result.state() instanceof ShardState<?> state) {
+            engine.checked(() -> RecordedCallers.require(command instanceof Asked asked ? asked.caller() : null, meta));
             engine.checked(() -> applied(node, (Traced) ((ShardState<?>) before).content(), (Traced) state.content()));
         }
     }
@@ -197,6 +198,9 @@ final class ServiceChecker implements SimObserver {
             }
         }
         requireOneHistory(shard, history, node.label() + " has applied");
+        if (history.fold != null && before.history().equals(history.previous)) {
+            history.fold.compareWithModel(before.content(), state.content());
+        }
         run.always().forEach(law -> require(law, state.content(), "after " + history.command + " on " + node.label()));
         history.sent.forEach(parcel -> encodes(parcel.command(), codec -> codec.encodeForLog(parcel.command())));
     }
@@ -230,6 +234,10 @@ final class ServiceChecker implements SimObserver {
 
     /** Compares what a table of entities has answered with the state that its history has led to. */
     void read(@Nullable Query<?> query, TracedService.Answer answer) {
+        Object last = stateAfter(answer.history());
+        if (last != null) {
+            requireModeled(answer.reply(), Stream.of(last));
+        }
         if (steps.after(answer.history()).stream()
                 .map(later ->
                         query == null ? later : EntityReads.answer(run.service().machine(), later, query))
@@ -246,9 +254,17 @@ final class ServiceChecker implements SimObserver {
     }
 
     /** A page was read after these histories had been seen. A rewritten shard may have had any state. */
-    void paged(TracedService.Browse browse, Page<Object> page, List<History> floors) {
+    void paged(TracedService.Browse browse, TracedService.Browsed browsed, List<History> floors) {
         if (!hasForked()) {
-            PageChecker.require(browse.source(), browse.range(), page, statesSince(floors));
+            List<List<Object>> candidates = statesSince(floors);
+            PageChecker.require(browse.source(), browse.range(), browsed.page(), candidates);
+            requireModeled(browsed.reply(), candidates.stream().flatMap(List::stream));
+        }
+    }
+
+    private static void requireModeled(@Nullable Object reply, Stream<Object> candidates) {
+        if (reply instanceof EntityReads.Modeled modeled && candidates.noneMatch(modeled::isTrueOf)) {
+            throw Invariant.TRUE_READ.violatedBy("No state that the call may have read gives " + reply + ".");
         }
     }
 

@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.shards;
 import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.testkit.sim.Call;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,8 @@ final class ServiceClients {
 
     /** The shard of a request for a page. */
     private static final int ALL_SHARDS = -1;
+    /** With this much retention for each call, no key is dropped for lack of room. */
+    private static final int KEY_BYTES_MAX = 2_048;
 
     private final ServiceSimulation simulation;
     private final SimEngine engine;
@@ -140,7 +144,11 @@ final class ServiceClients {
                     throw new IllegalArgumentException("The workload returned null; return a command.");
                 }
                 simulation.checker().encodes(command, codec -> codec.encodeForLog(command));
-                Asked asked = new Asked(history.size() + 1, run.service().shardOf(command), command);
+                Asked asked = new Asked(
+                        history.size() + 1,
+                        run.service().shardOf(command),
+                        command,
+                        run.workload().authenticate(caller, command));
                 ask(
                         caller,
                         process,
@@ -159,10 +167,11 @@ final class ServiceClients {
                 : new Asked(
                         ~(long) Collections.min(CombinedKeys.spellingsOf(key)).hashCode(),
                         asked.shard(),
-                        asked.command());
+                        asked.command(),
+                        asked.caller());
         // A shard refuses callers until its upgrade, and a steady run tolerates no refusal.
         boolean upgrades = simulation.profile().has(Fault.UPGRADE);
-        if (!upgrades || simulation.steady() == null) {
+        if (sent.caller() == null && (!upgrades || simulation.steady() == null)) {
             sent = sent.sometimesAuthenticated(upgrades ? 16 : 2);
         }
         request.asked = sent;
@@ -193,7 +202,7 @@ final class ServiceClients {
         List<History> floors = simulation.checker().seen();
         request.mustNotFail = () -> !simulation.checker().mayRefuse(browse, floors);
         await(request, process.service().query(browse, timeout(request)).thenApply(browsed -> {
-            engine.checked(() -> simulation.checker().paged(browse, browsed.page(), floors));
+            engine.checked(() -> simulation.checker().paged(browse, browsed, floors));
             return new Answer(browsed.reply(), null, null, History.EMPTY);
         }));
     }
@@ -307,10 +316,41 @@ final class ServiceClients {
             }
         }
         for (int shard = 0; shard < shards.size(); shard++) {
+            requireKeysRetained(shards.get(shard).history());
             History seen = simulation.checker().seen(shard);
             if (!simulation.checker().isRewritten(shard)
                     && !shards.get(shard).history().startsWith(seen)) {
                 throw Invariant.ONE_HISTORY.violatedBy("Shard " + shard + " has lost some of " + seen + ".");
+            }
+        }
+    }
+
+    /** A shard's keys are part of its state, so this also holds for a history that an operator has rewritten. */
+    private void requireKeysRetained(History last) {
+        Map<Asked, Set<String>> keys = new HashMap<>();
+        long bytes = 0;
+        for (Request request : history) {
+            if (request.key != null && request.asked != null) {
+                keys.computeIfAbsent(request.asked, first -> new HashSet<>()).add(request.key);
+                bytes += KEY_BYTES_MAX;
+            }
+        }
+        MachineOptions.Retention retention = run.service().machine().options().retention();
+        if (bytes > retention.bytes()) {
+            return;
+        }
+        Map<Asked, History> applied = new HashMap<>();
+        for (History step : last.steps()) {
+            // Two keys with the same hash give one id.
+            if (step.command instanceof Asked asked
+                    && keys.getOrDefault(asked, Set.of()).size() == 1) {
+                History earlier = applied.put(asked, step);
+                if (earlier != null
+                        && step.elapsed().minus(earlier.elapsed()).toMillis()
+                                <= retention.time().toMillis()) {
+                    throw Invariant.KEY_ONCE.violatedBy(asked.command() + " took effect at index " + earlier.index
+                            + " and again at " + step.index + ", before its key " + keys.get(asked) + " had expired.");
+                }
             }
         }
     }

@@ -19,6 +19,7 @@ import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.StateWrapper;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.testkit.sim.model.EffectIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class TracedService {
+    /** Begins the name of a caller that tests the log, and that the application does not see. */
+    private static final String MADE_UP = "#";
+
     /** A shard's state. */
     record Traced(Object content, History history) implements StateWrapper<Object> {
         @Override
@@ -53,7 +57,7 @@ final class TracedService {
 
         /** Gives one in so many commands an authenticated caller. */
         Asked sometimesAuthenticated(int oneIn) {
-            return new Asked(id, shard, command, Math.floorMod(id, oneIn) == 1 ? "c" + id : null);
+            return new Asked(id, shard, command, Math.floorMod(id, oneIn) == 1 ? MADE_UP + id : null);
         }
 
         Command<Answer> fromCaller() {
@@ -220,7 +224,17 @@ final class TracedService {
     }
 
     private Applied<Traced, Answer> asked(Traced state, Asked asked, Meta meta) {
-        Applied<Traced, Object> result = apply(state, asked, asked.id(), asked.command(), meta);
+        Meta shown = (MADE_UP + asked.id()).equals(meta.caller().orElse(null))
+                ? new Meta(
+                        meta.index(),
+                        meta.term(),
+                        meta.time(),
+                        meta.elapsed(),
+                        meta.group(),
+                        meta.version(),
+                        meta.stamp())
+                : meta;
+        Applied<Traced, Object> result = apply(state, asked, asked.id(), asked.command(), shown);
         Answer answer = new Answer(
                 result.reply(),
                 result.reason(),
@@ -252,7 +266,10 @@ final class TracedService {
                         application.shardOf(carried),
                         emit.key(),
                         position,
-                        new Sending(meta.group(), meta.index(), meta.id(-emitted)),
+                        new Sending(
+                                meta.group(),
+                                meta.index(),
+                                EffectIds.of(meta, EffectIds.emitters(result.state(), meta), emitted - 1)),
                         carried);
                 sent.add(parcel);
                 actions.add(new Action.Emit(emit.key(), parcel));
@@ -261,7 +278,7 @@ final class TracedService {
             }
         }
         return new Applied<>(
-                new Traced(result.state(), before.then(hash, meta, logged, sent)),
+                new Traced(result.state(), before.then(hash, new History.Fold(command, meta, result), logged, sent)),
                 result.reply(),
                 result.reason(),
                 result.rejection(),

@@ -1,0 +1,27 @@
+package io.murmuration.testkit.sim.model;
+
+import io.murmuration.machine.Command;
+import io.murmuration.testkit.sim.Call;
+import io.murmuration.testkit.sim.Workload;
+
+/** Tells which optional methods a workload implements. */
+public final class Workloads {
+    private Workloads() {}
+
+    public static boolean seesReplies(Workload workload) {
+        return overrides(workload, "ended", Call.class);
+    }
+
+    /** Such commands are refused below the latest feature level. */
+    public static boolean authenticates(Workload workload) {
+        return overrides(workload, "authenticate", int.class, Command.class);
+    }
+
+    private static boolean overrides(Workload workload, String method, Class<?>... parameters) {
+        try {
+            return workload.getClass().getMethod(method, parameters).getDeclaringClass() != Workload.class;
+        } catch (NoSuchMethodException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+}
