@@ -1,5 +1,6 @@
 package io.murmuration.compatibility.life;
 
+import io.murmuration.http.HttpApi;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.RowPage;
@@ -65,6 +66,9 @@ public interface Application {
     Command<Integer> redeem(int kind);
 
     Query<Integer> uses(int kind);
+
+    /** Exposes the gift cards. */
+    HttpApi expose(HttpApi api);
 
     Class<?> events();
 

@@ -25,6 +25,7 @@ final class Callers {
     void write() {
         Release release = life.release;
         Node node = life.anyNode();
+        life.tenants.write(node);
         if (life.model.orders.size() > 4) {
             cancel(life.pick(life.model.orders.values()));
         }
@@ -45,6 +46,7 @@ final class Callers {
 
     /** Uses only what both releases of a rollout offer. A migration in one step may make the command wait. */
     void writeDuringRollout(Node node) {
+        life.tenants.write(node);
         Sale sale = sale(anyMail());
         int form = node.release().form;
         try {

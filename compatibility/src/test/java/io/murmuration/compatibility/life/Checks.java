@@ -36,6 +36,7 @@ final class Checks {
     void data(Node node) {
         Model model = life.model;
         list(node, next -> new Application.Orders("", "", next), model.orderLines(false, ""));
+        life.tenants.checkBalances(node);
         model.spent.forEach((customer, spent) -> value(node, new Application.Spent(customer), spent));
         for (int table : shared(node, release -> release.notes.keySet())) {
             list(node, next -> new Application.Notes(table, next), model.noteLines(table));
@@ -106,6 +107,7 @@ final class Checks {
         assertThat(node.statuses().stream().mapToInt(Status::timers).sum())
                 .as("timers")
                 .isEqualTo(model.timers());
+        life.tenants.checkGifts(node);
         model.revenue.forEach((product, revenue) -> assertThat(node.query(new Application.Revenue(product)))
                 .as(product)
                 .isEqualTo(revenue));

@@ -16,6 +16,7 @@ final class Life {
     final Targets targets;
     final Cluster cluster;
     final Callers callers = new Callers(this);
+    final Tenants tenants = new Tenants(this);
     final Checks checks = new Checks(this);
     final Operator operator = new Operator(this);
     final Rollout rollout = new Rollout(this);
@@ -37,7 +38,10 @@ final class Life {
         this.builds = builds;
         this.targets = targets;
         this.cluster = cluster;
-        this.release = new Release().with(first -> first.replicas = plan.nodes());
+        this.release = new Release().with(first -> {
+            first.replicas = plan.nodes();
+            first.partitioned = plan.seed() % 3 != 0;
+        });
         this.previous = release;
     }
 
@@ -98,6 +102,7 @@ final class Life {
         step.variant().action().on(this);
         operator.settle();
         callers.retry();
+        tenants.retry();
         checks.replicas();
     }
 

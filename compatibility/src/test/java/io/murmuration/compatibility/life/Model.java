@@ -22,6 +22,7 @@ final class Model {
     final SortedMap<String, Integer> revenue = new TreeMap<>();
     final SortedMap<String, Sale> orders = new TreeMap<>();
     final Map<Integer, Integer> uses = new TreeMap<>();
+    final CardModel cards = new CardModel();
     final List<Receipt> receipts = new ArrayList<>();
     private final Map<Integer, Map<String, String>> notes = new TreeMap<>();
 
@@ -64,6 +65,7 @@ final class Model {
         copy.imported.addAll(imported);
         copy.events.addAll(events);
         copy.uses.putAll(uses);
+        cards.receipts.forEach(receipt -> copy.cards.give(receipt.gift()));
         copy.receipts.addAll(receipts);
         notes.forEach((table, texts) -> copy.notes(table).putAll(texts));
         return copy;
@@ -89,9 +91,9 @@ final class Model {
         everPublished.add(event);
     }
 
-    /** Each order that a caller has placed keeps one long timer. */
+    /** Each order that a caller has placed keeps one long timer, as do some cards. */
     int timers() {
-        return orders.size() - imported.size();
+        return orders.size() - imported.size() + cards.timers.size();
     }
 
     /** Each upgrade command adds a cent to one product. */

@@ -11,6 +11,8 @@ import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.Status;
 import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.http.HttpApi;
+import io.murmuration.http.HttpServer;
 import io.murmuration.machine.Query;
 import io.murmuration.projection.Projection;
 import io.murmuration.sharding.ShardedService;
@@ -21,6 +23,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -39,6 +42,7 @@ final class Node {
     private ShardedService service;
     private Projection report;
     private Projection history;
+    private HttpServer api;
 
     Node(String name, Config settings, Builds builds, Targets targets) {
         this.name = name;
@@ -50,6 +54,7 @@ final class Node {
     /** Starts or restarts the service. Stop the node first to change its directory. */
     void run(Release next, Path directory) {
         Builds.Build wanted = builds.of(next);
+        closeApi();
         closeProjections();
         if (process != null && wanted.equals(build)) {
             join(Sharding.get(process.system()).stop(Application.NAME));
@@ -95,6 +100,7 @@ final class Node {
     }
 
     CompletionStage<?> stop() {
+        closeApi();
         MurmurationNode stopping = process;
         process = null;
         return stopping == null ? CompletableFuture.allOf() : stopping.stop();
@@ -118,6 +124,27 @@ final class Node {
 
     Projection history() {
         return history;
+    }
+
+    /** Opens the tenants' API at its first use. A token is its holder's name, which begins with the tenant. */
+    URI api() {
+        if (api == null) {
+            api = application()
+                    .expose(HttpApi.of(process.system(), service))
+                    .bearerTokens(Optional::of)
+                    .recordingCallers()
+                    .scoping((caller, tenant) -> caller.startsWith(tenant + "."))
+                    .configured(ConfigFactory.parseMap(Map.of("host", "127.0.0.1", "port", 0)))
+                    .bind();
+        }
+        return api.uri();
+    }
+
+    private void closeApi() {
+        if (api != null) {
+            api.close();
+            api = null;
+        }
     }
 
     String url() {

@@ -42,6 +42,8 @@ public final class Release {
     public int shards = 2;
     public int replicas;
     public int version;
+    /** Whether the shop has tenants with gift cards. It is the same throughout a life. */
+    public boolean partitioned;
     /** Changes a fold regardless of the machine version. */
     public int surcharge;
     /** That fold also adds a random number of cents, up to this one. */

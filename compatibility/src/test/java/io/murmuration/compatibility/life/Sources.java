@@ -25,7 +25,7 @@ record Sources(String mainClass, Map<String, String> files, String aliases, Stri
 
     static Sources of(Release release) {
         Map<String, String> files = new TreeMap<>();
-        List.of("Shop", "Customers", "Product").forEach(name -> files.put(name, fill(template(name), release)));
+        List.of("Shop", "Customers", "Product", "Card").forEach(name -> files.put(name, fill(template(name), release)));
         files.put("Price" + release.renames, fill(template("Price"), release));
         for (int kind : release.vouchers.keySet()) {
             files.put("Voucher" + kind, fill(template("Voucher").replace("${n}", "" + kind), release));
