@@ -198,6 +198,8 @@ public record Payments(List<Receipt> receipts, int shipped, Optional<Everything>
         Replica<Payments> payments = node.start(Group.of("payments", machine()));
         HttpApi.of(node.system(), payments)
                 .command(Pay.class)
+                .named(Pay.class, "pay")
+                .at(Pay.class, "POST /v1/payers/{payer}/payments")
                 .command(Store.class)
                 .command(Reset.class)
                 .commandWhen(Ship.class, ship -> new Unshipped(), count -> count > 0)

@@ -42,6 +42,7 @@ def failure(call):
 
 
 assert receipt.amount == "10"
+assert commands.pay2("a/b+c 5% é", models.PayBody(amount=1)).payer == "a/b+c 5% é"
 assert commands.reset(body={}) is None
 assert queries.stored() is None
 stored = commands.store(models.Store.from_json(pathlib.Path("everything.json").read_text()))
