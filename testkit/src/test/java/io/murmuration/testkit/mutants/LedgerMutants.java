@@ -25,7 +25,7 @@ final class LedgerMutants {
                         .patch(
                                 FOLD,
                                 "TimerKey.prefix(kind.name(), key)",
-                                "meta.step() > 0 ? TimerKey.prefix(\"journals\", key) : TimerKey.prefix(kind.name(), key)")
+                                "TimerKey.prefix(meta.step() > 0 ? \"journals\" : kind.name(), key)")
                         .withFaults(GROUP)
                         .caughtBy("ATOMIC"),
                 Mutant.of("ledger effect under the calling entity", SOURCE, "an export names the wrong owner")
