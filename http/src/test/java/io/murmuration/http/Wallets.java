@@ -74,6 +74,7 @@ final class Wallets {
                                         .toList(),
                                 page.next()))
                 .publishing(Deposited.class, Duration.ofDays(1), 1L << 30)
+                .rejectingOnException()
                 .build();
     }
 
