@@ -139,6 +139,7 @@ class EntitiesTest {
         List<String> callers = new ArrayList<>();
         try (HttpServer guarded = TestNode.empty(isSharded() ? SHARDS : GROUP, "")
                 .bearerTokens(token -> Optional.of("user-" + token))
+                .recordingCallers()
                 .command(Remove.class)
                 .bind()) {
             for (String header : List.of("Accept: */*", "Idempotency-Key: \"quoted\"")) {
