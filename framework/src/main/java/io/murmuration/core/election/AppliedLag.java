@@ -82,7 +82,8 @@ final class AppliedLag {
         if (ready.isPresent() && readySince == Deadline.NEVER) {
             readySince = now;
         }
+        long behindAt = state.stalls.appliedAsOf(now);
         return ready.filter(
-                voter -> now - readySince >= StallDetector.STALL_TIMEOUTS * (state.timeout + state.allowance));
+                voter -> behindAt - readySince >= StallDetector.STALL_TIMEOUTS * (state.timeout + state.allowance));
     }
 }

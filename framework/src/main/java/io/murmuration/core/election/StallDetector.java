@@ -34,6 +34,7 @@ final class StallDetector {
     private long commit;
     private long pieces;
     private long applied;
+    private long appliedReportedAt;
     private boolean ever;
     private long checkedAt;
     private Supplier<String> currentFold = () -> "";
@@ -123,6 +124,7 @@ final class StallDetector {
         machine.answered = true;
         fold.answers++;
         applied = index;
+        appliedReportedAt = now;
         fold.at(now, applied, commit > applied);
     }
 
@@ -174,6 +176,11 @@ final class StallDetector {
 
     long applied() {
         return applied;
+    }
+
+    /** When {@link #applied} was last current. A Machine in a slow fold may have applied more without saying so. */
+    long appliedAsOf(long now) {
+        return isLate(machine, now) ? appliedReportedAt : now;
     }
 
     boolean logHangs(long now) {

@@ -302,6 +302,21 @@ final class TransferCoordinatorTest {
     }
 
     @Test
+    void slowFoldOfANewLeaderIsNotTakenForAReplay() {
+        Rig elected = Rig.leading(THREE, ElectionSettings.of(T), new EntryId(100, 1));
+        EntryId end = new EntryId(101, 1);
+        healthProbes(elected, end, 101, 101, 99).accept(elected.election);
+        Consumer<Election> folding = election -> {
+            election.logPulse(end, 101, false, 101, elected.now);
+            election.machineWorked(false, () -> true, elected.now);
+        };
+
+        Beats slow = new Beats(elected).pass(T.multipliedBy(8), folding, new Says(N2, end, 101, true, 0));
+
+        assertThat(transferSteps(slow)).isEmpty();
+    }
+
+    @Test
     void replayingLeaderStaysIfItFinishesSoonOrNoVoterCouldServe() {
         assertThat(replaying(97, 120, true).only(Effect.HandOver.class)).isEmpty();
         assertThat(replaying(1, 90, true).only(Effect.HandOver.class)).isEmpty();

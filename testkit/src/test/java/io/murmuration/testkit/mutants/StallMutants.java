@@ -29,6 +29,10 @@ final class StallMutants {
                         .withFaults("HUNG_FOLD")
                         .caughtBy("PROMPT_RESIGNATION")
                         .from(9),
+                Mutant.of("slow fold taken for a replay", "stalls", "a healthy leader is replaced")
+                        .patch("core/election/AppliedLag.java", "state.stalls.appliedAsOf(now)", "now")
+                        .caughtByUnitTest("io.murmuration.core.election.TransferCoordinatorTest"
+                                + "#slowFoldOfANewLeaderIsNotTakenForAReplay"),
                 Mutant.of("replaying leader stays", "stalls", "no caller is answered until its replay ends")
                         .patch(TRANSFER, "if (ready != null)", "if (false)")
                         .caughtByUnitTest("io.murmuration.core.election.TransferCoordinatorTest"
