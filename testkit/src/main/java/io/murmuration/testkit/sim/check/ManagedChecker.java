@@ -114,7 +114,12 @@ public final class ManagedChecker {
         try {
             if (log != null) {
                 log.folded(new ManagedLog.Fold(
-                        command, meta, result, node.environment().leaderFolds().emitters()));
+                        command,
+                        meta,
+                        result,
+                        node.group().hasCalls()
+                                ? node.environment().leaderFolds().emitters()
+                                : List.of()));
             }
         } catch (Violation found) {
             // The replica takes it for a failure of the fold, which it may survive.
