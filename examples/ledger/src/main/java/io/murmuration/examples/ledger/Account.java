@@ -115,7 +115,7 @@ public record Account(boolean open, long overdraft, long balance, long held, lon
         return rows.page(LINES.all().descending().continuingAt(query.next()));
     }
 
-    private boolean covers(long amount) {
+    boolean covers(long amount) {
         return open && amount <= balance + overdraft - held;
     }
 

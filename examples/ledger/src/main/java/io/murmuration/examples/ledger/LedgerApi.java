@@ -11,6 +11,7 @@ import io.murmuration.examples.ledger.Tenant.Booked;
 import io.murmuration.examples.ledger.Tenant.Capture;
 import io.murmuration.examples.ledger.Tenant.Open;
 import io.murmuration.examples.ledger.Tenant.Pay;
+import io.murmuration.examples.ledger.Tenant.Resend;
 import io.murmuration.examples.ledger.Tenant.ShowPayment;
 import io.murmuration.examples.ledger.Tenant.Status;
 import io.murmuration.examples.ledger.Tenant.Transfer;
@@ -46,7 +47,11 @@ public final class LedgerApi {
                         Pay.class,
                         ShowPayment.class,
                         (pay, id) -> new ShowPayment(pay.tenant(), id),
-                        payment -> payment.isPresent() && payment.get().status() != Status.PENDING)
+                        payment -> payment.isPresent() && payment.get().hasEnded(),
+                        payment -> payment.filter(it -> it.status() == Status.REFUNDED)
+                                .map(it -> "The payment " + it.id()
+                                        + " was refunded, because the payee cannot receive it."))
+                .command(Resend.class)
                 .query(Accounts.class)
                 .query(ShowAccount.class)
                 .query(Statement.class)
@@ -64,6 +69,7 @@ public final class LedgerApi {
                 .at(Capture.class, "POST " + ACCOUNT + "/holds/{hold}/capture")
                 .at(Pay.class, "POST " + ACCOUNT + "/payments")
                 .at(ShowPayment.class, "GET " + TENANT + "/payments/{payment}")
+                .at(Resend.class, "POST " + TENANT + "/payments/{payment}/resend")
                 .at(Booked.class, "GET " + FEED);
     }
 }

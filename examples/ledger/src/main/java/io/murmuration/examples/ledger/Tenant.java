@@ -4,6 +4,7 @@ import io.murmuration.examples.ledger.Account.Accounts;
 import io.murmuration.examples.ledger.Account.Create;
 import io.murmuration.examples.ledger.Account.Post;
 import io.murmuration.examples.ledger.Account.Release;
+import io.murmuration.examples.ledger.Account.ShowAccount;
 import io.murmuration.machine.Answer;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -60,7 +61,12 @@ public record Tenant(int accounts) {
         }
     }
 
-    record Receive(String tenant, String to, long amount, String id, String payer) implements Change, Command<Void> {}
+    /** Sends a payment's request again, unless it has ended. */
+    public record Resend(String tenant, String payment) implements Change, Command<Void> {}
+
+    /** Replies whether the payee has the money. */
+    record Receive(String tenant, String to, long amount, String id, String payer)
+            implements Change, Command<Boolean> {}
 
     public record ShowPayment(String tenant, String payment) implements Query<Optional<Payment>> {}
 
@@ -73,7 +79,15 @@ public record Tenant(int accounts) {
         UNKNOWN
     }
 
-    public record Payment(String id, String account, Status status) {}
+    public record Payment(String id, String account, String toTenant, String to, long amount, Status status) {
+        boolean hasEnded() {
+            return status == Status.SETTLED || status == Status.REFUNDED;
+        }
+
+        Payment with(Status next) {
+            return new Payment(id, account, toTenant, to, amount, next);
+        }
+    }
 
     public record Total(int accounts, long sum) {}
 
@@ -81,15 +95,18 @@ public record Tenant(int accounts) {
     public record Booked(String id, List<Leg> legs, String memo, Optional<String> caller) {}
 
     private static final Table<Payment> PAYMENTS = Table.of("payments", Payment.class);
+    private static final Table<Boolean> RECEIVED = Table.of("received", Boolean.class);
 
     static EntityBuilder<Tenant> kind() {
         return Entities.startingFrom(new Tenant(0), Change.class, Change::tenant)
                 .table(PAYMENTS)
-                .calling(Create.class, Post.class, Release.class, Accounts.class)
+                .table(RECEIVED)
+                .calling(Create.class, Post.class, Release.class, ShowAccount.class, Accounts.class)
                 .onRows(Open.class, Tenant::open)
                 .onRows(Transfer.class, Tenant::transfer)
                 .onRows(Capture.class, Tenant::capture)
                 .onRows(Pay.class, Tenant::pay)
+                .onRows(Resend.class, Tenant::resend)
                 .onRows(Receive.class, Tenant::receive)
                 .onAnswer(Receive.class, Tenant::answered)
                 .answeringRows(ShowPayment.class, ShowPayment::tenant, (it, rows, q) -> rows.find(PAYMENTS, q.payment))
@@ -131,27 +148,50 @@ public record Tenant(int accounts) {
 
     private Applied<Tenant, String> pay(Rows rows, Pay pay, Meta meta) {
         String id = meta.id().toString();
-        rows.put(PAYMENTS, id, new Payment(id, pay.account, Status.PENDING));
+        rows.put(PAYMENTS, id, new Payment(id, pay.account, pay.toTenant, pay.to, pay.amount, Status.PENDING));
         List<Leg> legs = move(pay.amount, pay.account, TRANSIT);
         return Applied.of(this, id)
                 .publish(book(rows, meta, pay.tenant, id, legs, "Payment to " + pay.toTenant + "/" + pay.to))
                 .request(id, new Receive(pay.toTenant, pay.to, pay.amount, id, pay.tenant));
     }
 
-    private Applied<Tenant, Void> receive(Rows rows, Receive sent, Meta meta) {
-        List<Leg> legs = move(sent.amount, CLEARING, sent.to);
-        return Applied.of(this).publish(book(rows, meta, sent.tenant, sent.id, legs, "Payment from " + sent.payer));
+    Applied<Tenant, Void> resend(Rows rows, Resend resend, Meta meta) {
+        Payment payment = rows.find(PAYMENTS, resend.payment).orElse(null);
+        if (payment == null) {
+            return Applied.rejected(this, "This tenant has no such payment.");
+        }
+        Receive again = new Receive(payment.toTenant, payment.to, payment.amount, payment.id, resend.tenant);
+        return payment.hasEnded() ? Applied.of(this) : Applied.of(this).request(payment.id, again);
     }
 
-    Applied<Tenant, Void> answered(Rows rows, Receive sent, Answer<Void> answer, Meta meta) {
-        String account = rows.find(PAYMENTS, sent.id).orElseThrow().account();
-        if (answer.outcome() == Answer.Outcome.UNKNOWN) { // it may have arrived, so a refund could create money
-            rows.put(PAYMENTS, sent.id, new Payment(sent.id, account, Status.UNKNOWN));
+    /** Records a refusal too, or else a late copy of the request could pay out what was refunded. */
+    private Applied<Tenant, Boolean> receive(Rows rows, Receive sent, Meta meta) {
+        Optional<Boolean> decided = rows.find(RECEIVED, sent.id);
+        if (decided.isPresent()) {
+            return Applied.of(this, decided.get());
+        }
+        List<Leg> legs = move(sent.amount, CLEARING, sent.to);
+        boolean paid = legs.stream()
+                .allMatch(leg ->
+                        rows.query(new ShowAccount(sent.tenant, leg.account)).covers(-leg.amount));
+        rows.put(RECEIVED, sent.id, paid);
+        var result = Applied.of(this, paid);
+        return paid
+                ? result.publish(book(rows, meta, sent.tenant, sent.id, legs, "Payment from " + sent.payer))
+                : result;
+    }
+
+    Applied<Tenant, Void> answered(Rows rows, Receive sent, Answer<Boolean> answer, Meta meta) {
+        Payment payment = rows.find(PAYMENTS, sent.id).orElseThrow();
+        Boolean paid = answer.reply();
+        if (payment.hasEnded()) {
+            return Applied.of(this);
+        } else if (paid == null) { // it may have arrived, so a refund could create money
+            rows.put(PAYMENTS, sent.id, payment.with(Status.UNKNOWN));
             return Applied.of(this);
         }
-        boolean paid = answer.accepted();
-        rows.put(PAYMENTS, sent.id, new Payment(sent.id, account, paid ? Status.SETTLED : Status.REFUNDED));
-        List<Leg> legs = move(sent.amount, TRANSIT, paid ? CLEARING : account);
+        rows.put(PAYMENTS, sent.id, payment.with(paid ? Status.SETTLED : Status.REFUNDED));
+        List<Leg> legs = move(sent.amount, TRANSIT, paid ? CLEARING : payment.account);
         return Applied.of(this).publish(book(rows, meta, sent.payer, sent.id, legs, paid ? "Settlement" : "Refund"));
     }
 

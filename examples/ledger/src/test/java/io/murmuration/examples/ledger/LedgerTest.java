@@ -14,6 +14,7 @@ import io.murmuration.examples.ledger.Tenant.Leg;
 import io.murmuration.examples.ledger.Tenant.Open;
 import io.murmuration.examples.ledger.Tenant.Pay;
 import io.murmuration.examples.ledger.Tenant.Receive;
+import io.murmuration.examples.ledger.Tenant.Resend;
 import io.murmuration.examples.ledger.Tenant.ShowPayment;
 import io.murmuration.examples.ledger.Tenant.Status;
 import io.murmuration.examples.ledger.Tenant.Transfer;
@@ -158,8 +159,9 @@ final class LedgerTest {
 
     /** The kit cannot discard a request, so this calls the fold, with rows that fail on any booking. */
     @Test
-    void aPaymentWithAnUnknownOutcomeStaysInTransit() {
-        var stored = new AtomicReference<Object>(new Tenant.Payment("id", "ann", Status.PENDING));
+    void aPaymentWithAnUnknownOutcomeStaysInTransitAndCanBeResent() {
+        var pending = new Tenant.Payment("id", "ann", "globex", "cy", 30, Status.PENDING);
+        var stored = new AtomicReference<Object>(pending);
         InvocationHandler oneRow = (proxy, method, arguments) -> switch (method.getName()) {
             case "find" -> Optional.of(stored.get());
             case "put" -> stored.getAndSet(arguments[2]);
@@ -169,7 +171,36 @@ final class LedgerTest {
         var sent = new Receive("globex", "cy", 30, "id", "acme");
         var result = new Tenant(1).answered(rows, sent, new Answer<>(Answer.Outcome.UNKNOWN, null, null), null);
         assertThat(result.actions()).isEmpty();
-        assertThat(stored).hasValue(new Tenant.Payment("id", "ann", Status.UNKNOWN));
+        assertThat(stored).hasValue(pending.with(Status.UNKNOWN));
+        assertThat(new Tenant(1).resend(rows, new Resend("acme", "id"), null).actions())
+                .hasSize(1);
+    }
+
+    @Test
+    void aResentPaymentIsBookedOnce() {
+        var twice = after(new Pay("acme", "ann", "globex", "cy", 30)).given(new Resend("acme", id.get()));
+        var sent = new Receive("globex", "cy", 30, id.get(), "acme");
+        assertThat(twice.pending()).containsExactly(sent, sent);
+
+        // The other payment leaves enough in transit for a second settlement.
+        var kit = twice.given(new Pay("acme", "ann", "globex", "dee", 30))
+                .deliverAll()
+                .given(new Resend("acme", id.get()));
+        assertThat(kit.pending()).isEmpty();
+        assertThat(books(kit, "acme")).isEqualTo("_clearing=30 ann=70 bank=-100");
+        assertThat(books(kit, "globex")).isEqualTo("_clearing=-30 cy=30");
+        kit.when(new Resend("globex", id.get()), then -> then.thenRejected("This tenant has no such payment."));
+    }
+
+    @Test
+    void aLateCopyOfARefundedPaymentIsDeclinedAgain() {
+        var kit = after(new Pay("acme", "ann", "globex", "dee", 30))
+                .given(new Resend("acme", id.get()))
+                .whenDelivered(new Receive("globex", "dee", 30, id.get(), "acme"), then -> then.thenReply(false))
+                .given(new Open("globex", "dee", 0))
+                .deliverAll();
+        assertThat(books(kit, "acme")).isEqualTo("ann=100 bank=-100");
+        assertThat(books(kit, "globex")).isEmpty();
     }
 
     @Test

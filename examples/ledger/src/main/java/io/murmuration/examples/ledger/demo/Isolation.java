@@ -80,6 +80,7 @@ final class Isolation {
             case "ShowAccount", "Statement" -> new Probe(Map.of("account", "safe"), String.valueOf(SECRET));
             case "Accounts" -> new Probe(Map.of(), String.valueOf(SECRET));
             case "ShowPayment" -> new Probe(Map.of("payment", newPayment()), bank);
+            case "Resend" -> new Probe(Map.of("payment", newPayment()), "");
             case "TrialBalance" -> new Probe(Map.of(), "sum");
             default -> throw new IllegalStateException("This operation is unknown. Add it to Isolation#probeFor.");
         };

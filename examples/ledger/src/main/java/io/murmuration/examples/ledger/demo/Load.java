@@ -4,7 +4,6 @@ import io.murmuration.examples.ledger.Tenant.Leg;
 import io.murmuration.examples.ledger.Tenant.Pay;
 import io.murmuration.examples.ledger.Tenant.Status;
 import io.murmuration.examples.ledger.demo.Caller.Response;
-import io.murmuration.examples.support.Calls;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Users who compete for a few accounts. They tell the model what the ledger has acknowledged. */
 final class Load {
@@ -21,6 +22,7 @@ final class Load {
     static final String FEES = "fees";
 
     private static final String MISSING = "missing";
+    private static final Pattern REFUND = Pattern.compile("The payment (\\S+) was refunded");
     private static final List<String> CUSTOMERS = List.of("ann", "bob", "cy", "dee", "eve");
 
     private final List<Caller> users;
@@ -134,19 +136,15 @@ final class Load {
         if (isDeclined(response)) {
             return "declined";
         }
-        String id = response.json().required("id").asText();
-        String status = response.json().required("status").asText();
-        if (status.equals("PENDING")) {
-            status = Calls.until(
-                    "The payment " + id + " does not end",
-                    () -> user.get("/payments/" + id).required("status").asText(),
-                    now -> !now.equals("PENDING"));
-        }
+        Matcher refund = REFUND.matcher(response.body());
+        boolean refunded = response.status() == 409 && refund.find();
+        String id = refunded ? refund.group(1) : response.json().required("id").asText();
+        Status status = refunded ? Status.REFUNDED : Status.SETTLED;
         Status expected = model.paid(pay, id, user.name());
-        if (!status.equals(expected.name())) {
+        if (status != expected) {
             throw new IllegalStateException(pay + " is " + status + ", but should be " + expected + ".");
         }
-        return status.toLowerCase(Locale.ROOT);
+        return status.name().toLowerCase(Locale.ROOT);
     }
 
     /** Any other rejection fails the demo. */
