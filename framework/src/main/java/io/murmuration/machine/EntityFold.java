@@ -184,16 +184,8 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
         return new Applied<>(state, null, rejected.reason(), rejected.rejection(), List.of());
     }
 
-    /** Calls must not take effect without the changes of their caller. The refusal keeps the answer pending. */
     private void checkSparing(Kind kind, EntityRows rows, Applied<E, R> result, C command, String key) {
-        boolean leavesData = leavesData(kind, rows, result);
-        if (rows.calledCommands() != null && (leavesData || rows.hasPut())) {
-            throw Refusals.of(
-                    "The sender " + key + " was deleted, and another entity has its key, so the fold of this answer"
-                            + " cannot both call commands and store data."
-                            + " Let it return the initial entity when it receives that.");
-        }
-        if (leavesData) {
+        if (leavesData(kind, rows, result)) {
             FoldWarnings.successorProtected(rows.table(), command, key);
         }
     }
@@ -206,7 +198,7 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
 
     /** Keeps only calls, effects and events. The successor is stored as it was, which makes its key their owner. */
     private Applied<E, R> sparing(E successor, EntityRows hidden, Applied<E, R> result) {
-        hidden.rollBack();
+        hidden.discardHidden();
         List<Action> outgoing = result.actions().stream()
                 .filter(action -> action instanceof Action.Emit || action instanceof Action.Publish)
                 .toList();

@@ -14,7 +14,12 @@ import io.murmuration.machine.ScriptedEntities.Other;
 import io.murmuration.machine.ScriptedEntities.Read;
 import io.murmuration.machine.ScriptedEntities.Run;
 import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.InvalidKeys;
+import io.murmuration.machine.spi.EntityState;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -249,16 +254,34 @@ final class CallsTest {
     }
 
     @Test
-    void theAnswerOfAReplacedSenderKeepsItsCallsOnlyIfNothingIsDiscarded() {
+    void theAnswerOfAReplacedSenderKeepsItsCallsAndSparesTheSuccessor() {
         Carrier<?> response = sentBy(script.apply(sentBy(script.run(ASK))));
         script.run(DELETE);
         script.run(BUSY);
 
-        assertThatThrownBy(() -> script.deliver(response, calling(ADD, new Run("b", ADD))))
-                .hasMessageContaining("cannot both call commands and store data");
-        script.deliver(response, calling(NOTHING, new Run("b", ADD)));
-        assertThat(script.state.find("a")).contains(1L);
-        assertThat(script.state.find("b")).contains(1L);
+        Applied<?, ?> result = script.deliver(response, (entity, rows) -> {
+            rows.put(NUMBERS, "n", 7);
+            rows.put(NUMBERS, "undone", 8);
+            rows.call(new Run("b", BUSY));
+            rows.delete(NUMBERS, "undone");
+            rows.put(NUMBERS, "late", 9);
+            return Applied.of(9L).cancel("t");
+        });
+        script.deliver(response, calling(NOTHING, new Run("b", BUSY)));
+
+        assertThat(result.actions()).map(Action::key).containsExactly("b");
+        ScriptedEntities expected = new ScriptedEntities();
+        expected.run(calling(BUSY, new Run("b", BUSY)));
+        assertThat(cellsOf(script)).isEqualTo(cellsOf(expected));
+        assertThat(script.warnings).singleElement().asString().contains("its sender was deleted");
+    }
+
+    @SuppressWarnings("deprecation") // the entity types of machine.spi
+    private static List<String> cellsOf(ScriptedEntities entities) {
+        List<String> all = new ArrayList<>();
+        Cells cells = (Cells) ((EntityState<Long>) entities.state).table();
+        cells.scan(new byte[0], CellKeys.end(), false, cell -> all.add(Arrays.toString(cell.key()) + cell.value()));
+        return all;
     }
 
     @Test

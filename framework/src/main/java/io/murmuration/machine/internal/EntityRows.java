@@ -38,6 +38,7 @@ public final class EntityRows implements Rows {
     private static final int FOUND_MAX = 16;
     private static final int BYTES_MAX = 4 << 20;
     private static final int ROW_BYTES_MAX = 128 << 10;
+    private static final String HIDDEN_GENERATION = "-1";
 
     final Kinds kinds;
     final Kind kind;
@@ -173,11 +174,20 @@ public final class EntityRows implements Rows {
         onRejection = OnRejection.DISCARD;
     }
 
-    /** Shows the fold only the rows that it puts, in a generation that no entity has. They must be rolled back. */
+    /** Shows the fold only the rows that it puts, in a generation that no entity has. They must be discarded. */
     public void hideStored() {
         generations = new HashMap<>();
         for (Relation table : kind.tables) {
-            generations.put(table.name(), "-1");
+            generations.put(table.name(), HIDDEN_GENERATION);
+        }
+    }
+
+    /** Undoes the fold's own changes after {@link #hideStored}, and keeps those of its calls. */
+    public void discardHidden() {
+        rollBack();
+        if (calledCommands() != null) {
+            // A call has continued from the rows that were put before it.
+            kind.tables.forEach(table -> writer().deleteRows(table, entity, HIDDEN_GENERATION, WRITES_MAX));
         }
     }
 
@@ -351,10 +361,14 @@ public final class EntityRows implements Rows {
     private void require(long used, int limit, String excess) {
         if (used > limit) {
             EntityRows root = root();
-            String why = "The " + (root.meta == null ? "query" : "fold") + " of the entity " + root.entity + " "
-                    + String.format(Locale.ROOT, excess, limit)
-                    + (root.calls == null ? "" : ", counting the entities and rows of its calls")
-                    + ". Split the work into several steps.";
+            String function = root.meta == null ? "query" : "fold";
+            String exceeds = String.format(Locale.ROOT, excess, limit);
+            String why = root.calls == null
+                    ? "The " + function + " of the entity " + root.entity + " " + exceeds
+                            + ". Split the work into several steps."
+                    : Refusals.INVALID_CALL + "the " + function + " " + exceeds
+                            + ", counting the entities and rows of its calls. Split the work of the entity "
+                            + root.entity + " into several steps.";
             throw limit == BYTES_MAX ? Refusals.of(why) : Refusals.ofInput(why, null);
         }
     }

@@ -26,6 +26,9 @@ final class CallMutants {
                 Mutant.of("calls share an incarnation", SOURCE, "an entity gets its predecessor's answer")
                         .patch("machine/internal/Incarnations.java", "deletion.step()", "0")
                         .caughtByUnitTest(CALLS + "aKeyThatIsDeletedTwiceInOneEntryTellsItsSendersApart"),
+                Mutant.of("call keeps a replaced sender's rows", SOURCE, "an index lists rows that no entity has")
+                        .patch("machine/EntityFold.java", "hidden.discardHidden();", "hidden.rollBack();")
+                        .caughtByUnitTest(CALLS + "theAnswerOfAReplacedSenderKeepsItsCallsAndSparesTheSuccessor"),
                 Mutant.of("caller owns the effects of its calls", SOURCE, "an export lists them under another entity")
                         .patch("core/apply/ManagedTables.java", "rows.emittedBy(called);", "")
                         .caughtByUnitTest("io.murmuration.testkit.sim.node.LoggedCallsTest"
