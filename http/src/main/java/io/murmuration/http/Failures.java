@@ -179,13 +179,21 @@ final class Failures {
         } else if (failure instanceof NotAppliedException.TooLarge) {
             return Problem.of(Code.TOO_LARGE, outcome, String.valueOf(failure.getMessage()));
         } else if (failure instanceof NotAppliedException.Unsupported) {
-            warn(source, failure);
-            return Problem.of(Code.UNSUPPORTED, outcome, "The service cannot process this request." + SEE_LOG);
+            return unsupported(failure, source, outcome);
         } else if (failure instanceof NotAppliedException.Closed) {
             warn(source, failure);
             return retry(Code.UNAVAILABLE, outcome, "This node does not serve the request now.");
         }
         return retry(Code.UNAVAILABLE, outcome, "No leader answered in time.");
+    }
+
+    private Problem unsupported(NotAppliedException failure, Source source, Outcome outcome) {
+        if (RefusalCause.of(failure.getMessage()) == RefusalCause.UPGRADE_PENDING) {
+            remind(RefusalCause.UPGRADE_PENDING, source, failure);
+            return retry(Code.UNAVAILABLE, outcome, "This command needs an upgrade that the service has not finished.");
+        }
+        warn(source, failure);
+        return Problem.of(Code.UNSUPPORTED, outcome, "The service cannot process this request." + SEE_LOG);
     }
 
     private static boolean isIncompatible(Throwable failure) {

@@ -196,6 +196,7 @@ final class ErrorMessages {
                 command.sequence);
     }
 
+    /** {@code RefusalCause} recognizes the text for a command with a caller. */
     static String unknownType(String group, String leader, PendingCommand command) {
         if (SystemCommand.of(command.command) != null) {
             return "The feature level of group " + group + " is too low for this request, so it was not logged.";

@@ -30,6 +30,9 @@ public enum RefusalCause {
     INDEX_NOT_READY(refused("The index \\S+ is (being|not) built.* " + quote(Refusals.INDEX_NOT_READY))),
     INDEX_MISMATCH(quote(Refusals.INDEX_MISMATCH) + ".*"),
     INCOMPATIBLE_RELEASE("The release on \\S+ " + quote(Refusals.INCOMPATIBLE_RELEASE) + ".*"),
+    /** A member lacks the level for a command's caller, or else its type. A leader's refusal does not tell which. */
+    UPGRADE_PENDING("\\S+, the leader of group \\S+, or another member cannot decode .* "
+            + quote("Recording its caller also needs feature level 7.") + ".*"),
     NONE_SET_ASIDE(quote(Refusals.NONE_SET_ASIDE)),
     /** Any other failure, including those of the application. */
     OTHER;
@@ -72,7 +75,7 @@ public enum RefusalCause {
     public boolean isOfRange() {
         return switch (this) {
             case LIMIT_TOO_LOW, MALFORMED_POSITION, FOREIGN_POSITION, INVALID_BOUND -> true;
-            case INDEX_NOT_READY, INDEX_MISMATCH, INCOMPATIBLE_RELEASE, NONE_SET_ASIDE, OTHER -> false;
+            case INDEX_NOT_READY, INDEX_MISMATCH, INCOMPATIBLE_RELEASE, UPGRADE_PENDING, NONE_SET_ASIDE, OTHER -> false;
         };
     }
 
