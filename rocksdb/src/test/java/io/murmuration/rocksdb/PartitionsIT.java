@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A partitioned service on disk, with a client on a second node. */
+/** A partitioned service on disk, and nodes with another rule. */
 @Tag("slow")
 @Tag("parallel")
 final class PartitionsIT {
@@ -49,7 +49,7 @@ final class PartitionsIT {
     private final LocalCluster cluster;
 
     PartitionsIT(@TempDir Path folder) {
-        cluster = new LocalCluster(folder, 2);
+        cluster = new LocalCluster(folder, 4);
     }
 
     @AfterEach
@@ -57,7 +57,7 @@ final class PartitionsIT {
         cluster.close();
     }
 
-    private ShardedService start(int n, String separator) {
+    private static ShardedGroup<?> notes(String separator, int replicas) {
         var notes = Entities.startingFrom(new Note(""), Write.class, Write::key)
                 .on(Write.class, (note, write, meta) -> Applied.of(new Note(write.text())))
                 .answering(Read.class, Read::key, (note, read) -> note.text())
@@ -72,7 +72,15 @@ final class PartitionsIT {
         if (!separator.isEmpty()) {
             notes.partitionedAt(separator.charAt(0)).index(TEXT);
         }
-        var service = ShardedGroup.of("notes", notes.build(), new ShardSettings(SHARDS, 1));
+        return ShardedGroup.of("notes", notes.build(), new ShardSettings(SHARDS, replicas));
+    }
+
+    private ShardedService host(int n, String separator) {
+        return cluster.start(n, "disk", "--members", "n1,n2,n3").start(notes(separator, 3));
+    }
+
+    private ShardedService start(int n, String separator) {
+        ShardedGroup<?> service = notes(separator, 1);
         if (cluster.node(n) != null) {
             cluster.stop(n);
         }
@@ -126,6 +134,34 @@ final class PartitionsIT {
         ShardedService restored = start(1, "/");
         assertThat(join(restored.query(new Read("acme/a"), LONG))).isEqualTo("kept");
         assertThat(join(restored.query(new Browse(""), LONG))).isEqualTo(1);
+    }
+
+    @Test
+    void noDeploymentThatAddsARuleStartsAShard() {
+        List<ShardedService> plain = hostOnAll("");
+        plain.forEach(service -> join(service.ready()));
+        join(plain.get(0).ask(new Write("acme/a", "kept"), LONG));
+        assertStartsNoShard(host(4, "/"));
+        cluster.stop(4);
+        for (int n = 3; n >= 1; n--) {
+            cluster.stop(n);
+            assertStartsNoShard(host(n, "/"));
+        }
+        cluster.close();
+        hostOnAll("/").forEach(PartitionsIT::assertStartsNoShard);
+        cluster.close();
+        assertThat(join(hostOnAll("").get(0).query(new Read("acme/a"), LONG))).isEqualTo("kept");
+    }
+
+    private List<ShardedService> hostOnAll(String separator) {
+        return List.of(host(1, separator), host(2, separator), host(3, separator));
+    }
+
+    private static void assertStartsNoShard(ShardedService service) {
+        var write = service.ask(new Write("acme/a", "lost"), LONG);
+        assertThatThrownBy(() -> join(service.ready())).hasMessageContaining("created with no partitions");
+        assertThatThrownBy(() -> join(write)).hasCauseInstanceOf(NotAppliedException.class);
+        assertThat(service.admin().local().groups()).isSubsetOf("notes-placement");
     }
 
     /** The first requests do not wait for the placement map. */
