@@ -1,6 +1,7 @@
 package io.murmuration.projection;
 
 import io.murmuration.Feed;
+import io.murmuration.actor.feed.ShardLayout;
 import io.murmuration.actor.feed.Target;
 import io.murmuration.projection.JdbcProjection.Handler;
 import java.net.SocketTimeoutException;
@@ -116,7 +117,11 @@ final class JdbcTarget<E> implements Target<E> {
         transact(
                 NETWORK_MILLIS,
                 connection -> position[0] = Objects.requireNonNullElse(stored(connection, otherShard), ""));
-        return position[0].replace(PARTIAL, "").replace(SupersededOffsets.MARK, "");
+        return unmarked(position[0]);
+    }
+
+    static String unmarked(String progress) {
+        return progress.replace(PARTIAL, "").replace(SupersededOffsets.MARK, "");
     }
 
     @Override
@@ -127,10 +132,10 @@ final class JdbcTarget<E> implements Target<E> {
     @Override
     public void write(String from, String to, boolean resets, List<Feed.Item<E>> items) throws Exception {
         Handler<Integer> reset = resets ? handlers.reset() : null;
-        int shards = from.isEmpty() ? Target.shardsOf(to) : 0;
-        if (shards > 0) {
+        ShardLayout layout = from.isEmpty() ? Target.layoutOf(to) : null;
+        if (layout != null) {
             // Apart from the handlers' transaction, because all shards lock the same rows.
-            transact(NETWORK_MILLIS, connection -> SupersededOffsets.markAll(connection, service, name, shards));
+            transact(NETWORK_MILLIS, connection -> SupersededOffsets.markAll(connection, service, name, layout));
         }
         String mark = PARTIAL + from;
         transact(resets ? RESET_MILLIS : NETWORK_MILLIS, connection -> {

@@ -1,5 +1,6 @@
 package io.murmuration.projection;
 
+import io.murmuration.actor.feed.ShardLayout;
 import io.murmuration.actor.feed.Target;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -18,16 +19,16 @@ final class SupersededOffsets {
 
     private SupersededOffsets() {}
 
-    /** Marks each other projection of the service that is known to have had another number of shards. */
-    static void markAll(Connection connection, String service, String own, int shards) throws SQLException {
+    /** Marks each other projection of the service that is known to have had another layout. */
+    static void markAll(Connection connection, String service, String own, ShardLayout layout) throws SQLException {
         Set<String> names = new TreeSet<>();
         try (PreparedStatement select = connection.prepareStatement(
                 "SELECT projection, shard, progress FROM murmuration_offsets WHERE service = ? AND progress <> ''")) {
             select.setString(1, service);
             try (ResultSet row = select.executeQuery()) {
                 while (row.next()) {
-                    int written = Target.shardsOf(row.getString(3));
-                    if (written == 0 ? row.getInt(2) >= shards : written != shards) {
+                    ShardLayout written = Target.layoutOf(JdbcTarget.unmarked(row.getString(3)));
+                    if (written != null && layout.excludes(written, row.getInt(2))) {
                         names.add(row.getString(1));
                     }
                 }
@@ -46,9 +47,9 @@ final class SupersededOffsets {
 
     static void requireUnmarked(@Nullable String progress) throws SQLException {
         if (progress != null && progress.startsWith(MARK)) {
-            throw new SQLException("The service has since written to this database with another number of shards."
-                    + " Start the projection under a new name, with empty tables if it loads the state, and forget this"
-                    + " one. If its tables are untouched, delete \"" + MARK + "\" from its progress in"
+            throw new SQLException("The service has since written to this database with another number of shards or"
+                    + " partition rule. Start the projection under a new name, with empty tables if it loads the state,"
+                    + " and forget this one. If its tables are untouched, delete \"" + MARK + "\" from its progress in"
                     + " murmuration_offsets instead.");
         }
     }

@@ -141,6 +141,23 @@ final class JdbcTargetIT {
         assertThat(old.open()).isEqualTo(ofTwo);
     }
 
+    @Test
+    void aProjectionStopsOnceAnotherPartitionRuleHasWrittenToItsDatabase() throws Exception {
+        String offset = "0 1-0000000000000001";
+        String marked = "SELECT projection FROM murmuration_offsets WHERE progress LIKE 'superseded %'";
+        open(url, "plain", COPY, null).write("", offset + " 2", false, List.of());
+        open(url, "remote", COPY, null).write("", offset, false, List.of());
+        open(url, "slash", COPY, null).write("", offset + " 2-p2f", false, List.of());
+        sql("UPDATE murmuration_offsets SET progress = 'partial ' || progress WHERE projection = 'slash'");
+        sql("INSERT INTO murmuration_offsets SELECT DISTINCT service, 'new', 0, 'partial ' FROM murmuration_offsets");
+        open(url, "sibling", COPY, null).write("", offset + " 2-p2f", false, List.of());
+        assertThat(sql(marked)).containsExactlyInAnyOrder("plain", "remote");
+        assertThatThrownBy(() -> open(url, "plain", COPY, null)).hasMessageContaining("partition rule");
+
+        open(url, "again", COPY, null).write("", offset, false, List.of());
+        assertThat(sql(marked)).containsExactlyInAnyOrder("plain", "remote", "slash", "sibling");
+    }
+
     static Stream<Handler<Integer>> endings() {
         return Stream.of(
                 (connection, n) -> connection

@@ -4,17 +4,17 @@ import io.murmuration.core.apply.feed.FeedOffset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a target is. Targets store its text, which has one of these forms. The words in brackets need feature level
- * 7, because 0.4.0 cannot read them.
+ * How far a target is. Targets store its text, which has one of these forms. The words in brackets need feature level 7
+ * or a partitioned service, because 0.4.0 cannot read them.
  *
  * <pre>
- * GENERATION OFFSET [SHARDS [LEFT]]
- * GENERATION loading LOADED UNIQUE [SHARDS]
+ * GENERATION OFFSET [LAYOUT [LEFT]]
+ * GENERATION loading LOADED UNIQUE [LAYOUT]
  * </pre>
  *
  * @param offset null while the state is being loaded, and for a target without a position
  * @param loaded how many values of the state the target has got, or -1 if it has an offset
- * @param shards the number of shards of the service that wrote it, or 0 if that is unknown
+ * @param layout that of the service that wrote it
  * @param left the offset of another history from which it was resumed, until it gets the next event
  */
 record Position(
@@ -22,9 +22,9 @@ record Position(
         long generation,
         @Nullable FeedOffset offset,
         long loaded,
-        int shards,
+        ShardLayout layout,
         @Nullable FeedOffset left) {
-    static final Position NONE = new Position("", 0, null, 0, 0, null);
+    static final Position NONE = new Position("", 0, null, 0, ShardLayout.UNKNOWN, null);
 
     private static final String LOADING = "loading";
 
@@ -41,7 +41,7 @@ record Position(
                     Long.parseLong(words[0]),
                     loading ? null : FeedOffset.parse(words[1]),
                     loading ? Long.parseLong(words[2]) : -1,
-                    words.length > more ? Integer.parseInt(words[more]) : 0,
+                    words.length > more ? ShardLayout.parse(words[more]) : ShardLayout.UNKNOWN,
                     words.length > more + 1 ? FeedOffset.parse(words[more + 1]) : null);
         } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
             throw new IllegalArgumentException(
@@ -49,13 +49,14 @@ record Position(
         }
     }
 
-    static Position at(long generation, FeedOffset offset, int shards, @Nullable FeedOffset left) {
-        return parse(generation + " " + offset + (shards == 0 ? "" : " " + shards + (left == null ? "" : " " + left)));
+    static Position at(long generation, FeedOffset offset, ShardLayout layout, @Nullable FeedOffset left) {
+        return parse(
+                generation + " " + offset + layout.text() + (layout.shards() == 0 || left == null ? "" : " " + left));
     }
 
     /** The word {@code unique} must never recur, or two nodes could mix their scans. */
-    static Position loading(long generation, long loaded, String unique, int shards) {
-        return parse(generation + " " + LOADING + " " + loaded + " " + unique + (shards == 0 ? "" : " " + shards));
+    static Position loading(long generation, long loaded, String unique, ShardLayout layout) {
+        return parse(generation + " " + LOADING + " " + loaded + " " + unique + layout.text());
     }
 
     boolean exists() {

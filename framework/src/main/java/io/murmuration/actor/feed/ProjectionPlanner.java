@@ -46,7 +46,7 @@ final class ProjectionPlanner {
         this.known = known;
         this.notes = known.notes();
         this.stored = found.own();
-        this.resharded = found.contradict(spec.feed().shards());
+        this.resharded = found.contradict(ShardLayout.of(spec.feed().access()));
         this.origin = origin;
     }
 

@@ -44,8 +44,8 @@ final class ProjectionWorker<E> {
     private final FailureText failure;
     private Position position = Position.NONE;
 
-    /** The number of shards for a {@link Position}, or 0 while the group or this client may be rolled back to 0.4.0. */
-    private int shards;
+    /** For a {@link Position}. It is unknown while the group or this client may be rolled back to 0.4.0. */
+    private ShardLayout layout = ShardLayout.UNKNOWN;
 
     // The record's fields. They follow the target only once its position is known to belong to this feed.
     private ProjectionNotes notes;
@@ -202,9 +202,9 @@ final class ProjectionWorker<E> {
 
     private void begin(TargetPositions found, FeedQuery.Presence presence, FeedOrigin origin) {
         ProjectionPlanner.Plan plan = new ProjectionPlanner(spec, shard, report(initial), found, origin).plan(presence);
-        shards = !spec.feed().access().isRemote() && origin.featureLevel() >= FeatureLevel.KEPT_WORK
-                ? spec.feed().shards()
-                : 0;
+        ShardLayout own = ShardLayout.of(spec.feed().access());
+        boolean upgraded = !spec.feed().access().isRemote() && origin.featureLevel() >= FeatureLevel.KEPT_WORK;
+        layout = upgraded || !own.rule().isEmpty() ? own : ShardLayout.UNKNOWN;
         attempted = null;
         refusals = 0;
         resets = false;
@@ -248,7 +248,7 @@ final class ProjectionWorker<E> {
                             spec.label(shard));
         }
         cursor = new FeedCursor<>(spec.feed(), shard, plan.after(), spec.feed().pageBytes());
-        Position to = Position.at(nextGeneration(), plan.after(), shards, plan.left());
+        Position to = Position.at(nextGeneration(), plan.after(), layout, plan.left());
         if (to.equals(position) && !target.isPartial()) {
             notes = notes.withRefused(notes.refused() && plan.after().count() == count);
             adopt(to);
@@ -379,12 +379,12 @@ final class ProjectionWorker<E> {
         Feed.Item<E> last = items.isEmpty() ? null : items.get(items.size() - 1);
         if (last instanceof Feed.State<E>) {
             return Position.loading(
-                    nextGeneration(), (resets ? 0 : loaded) + items.size(), id + "-" + ++writes, shards);
+                    nextGeneration(), (resets ? 0 : loaded) + items.size(), id + "-" + ++writes, layout);
         }
         FeedOffset offset = last instanceof Feed.Event<E> event
                 ? FeedOffset.parse(event.offset())
                 : Objects.requireNonNull(cursor).offset();
-        return Position.at(nextGeneration(), offset, shards, null);
+        return Position.at(nextGeneration(), offset, layout, null);
     }
 
     private static String describe(Feed.Item<?> item) {

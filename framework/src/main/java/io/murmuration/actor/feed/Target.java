@@ -2,6 +2,7 @@ package io.murmuration.actor.feed;
 
 import io.murmuration.Feed;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where a projection writes one shard, together with a position that says how far it is. That position alone makes it
@@ -40,12 +41,12 @@ public interface Target<E> {
 
     default void close() {}
 
-    /** The number of shards of the service that wrote a position, or 0 if the text does not tell. */
-    static int shardsOf(String position) {
+    /** The layout of the service that wrote a position, or null if the text is empty or malformed. */
+    static @Nullable ShardLayout layoutOf(String position) {
         try {
-            return Position.parse(position).shards();
+            return position.isEmpty() ? null : Position.parse(position).layout();
         } catch (IllegalArgumentException malformed) {
-            return 0;
+            return null;
         }
     }
 }

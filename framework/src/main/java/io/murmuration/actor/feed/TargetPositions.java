@@ -3,7 +3,7 @@ package io.murmuration.actor.feed;
 import io.murmuration.core.apply.feed.ProjectionNotes.Standing;
 
 /**
- * The positions from which a shard learns whether another number of shards has written its target.
+ * The positions from which a shard learns whether another {@link ShardLayout} has written its target.
  *
  * @param other the position of shard 0 if this shard has none, because it may have been added. If its own lacks the
  *     number of shards, it is that of the shard after the last, which may have been removed
@@ -15,19 +15,20 @@ record TargetPositions(Position own, Position other) {
         String other = "";
         if (!own.exists()) {
             other = shard == 0 ? "" : target.positionOf(0);
-        } else if (own.shards() == 0 && (standing.isUnseen() || standing == Standing.RESHARDED)) {
+        } else if (own.layout().shards() == 0 && (standing.isUnseen() || standing == Standing.RESHARDED)) {
             other = target.positionOf(shards);
         }
         return new TargetPositions(own, Position.parse(other));
     }
 
-    boolean contradict(int shards) {
-        int written = own.exists() ? own.shards() : other.shards();
-        return written == 0 ? own.exists() && other.exists() : written != shards;
+    boolean contradict(ShardLayout layout) {
+        Position written = own.exists() ? own : other;
+        int highestShard = own.exists() && other.exists() ? layout.shards() : 0;
+        return written.exists() && layout.excludes(written.layout(), highestShard);
     }
 
     /** Whether only shard 0 can tell if the target belongs to this service, by comparing its position with its feed. */
     boolean dependsOnFirstShard() {
-        return !own.exists() && other.exists() && other.shards() == 0;
+        return !own.exists() && other.exists() && other.layout().shards() == 0;
     }
 }

@@ -13,6 +13,8 @@ import io.murmuration.core.apply.feed.FeedQuery;
 import io.murmuration.core.apply.feed.FeedQuery.Presence;
 import io.murmuration.core.apply.feed.Projections;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Entities;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -461,6 +463,44 @@ final class ProjectionRulesTest {
         target.otherShards = Map.of();
         shard.run(TICKS);
         assertThat(target.letters).as("after only the offsets were deleted").isEmpty();
+    }
+
+    @Test
+    void aTargetOfAnotherPartitionRuleIsNotWritten() {
+        for (String node : List.of("n1", "client")) {
+            for (List<String> rules : List.of(List.of("", "/"), List.of("/", ""), List.of("/", ":"))) {
+                target = new Letters();
+                runPartitioned(node, 2, rules.get(0), "a");
+                assertCurrent("a");
+                runPartitioned(node, 2, rules.get(1), "b");
+                assertStopped("a");
+                assertThat(shard.record().failure()).contains("partition rule", "new name");
+            }
+        }
+    }
+
+    @Test
+    void aPositionNamesTheRuleOnlyIfThatPlacesEntities() {
+        runPartitioned("n1", 1, "/", "a");
+        assertThat(target.position).endsWith(" 1");
+        target = new Letters();
+        runPartitioned("client", 2, "/", "a");
+        assertThat(target.position).endsWith(" 2-p2f");
+        shard.crash();
+        shard.publish("b");
+        shard.start("n1", STATE, true, target);
+        shard.run(TICKS);
+        assertCurrent("ab");
+    }
+
+    private void runPartitioned(String node, int shards, String separator, String state) {
+        var entities = Entities.startingFrom("", ScriptedShard.Unused.class, command -> "k")
+                .on(ScriptedShard.Unused.class, (entity, command, meta) -> Applied.of(entity));
+        shard = ScriptedShard.imported(state);
+        shard.shards = shards;
+        shard.machine = (separator.isEmpty() ? entities : entities.partitionedAt(separator.charAt(0))).build();
+        shard.start(node, STATE, true, target);
+        shard.run(TICKS);
     }
 
     @Test

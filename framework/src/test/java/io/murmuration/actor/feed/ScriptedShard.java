@@ -64,6 +64,7 @@ final class ScriptedShard {
     final Queue<SubstituteLoggingEvent> logged = new ArrayDeque<>();
     String state = "";
     int shards = 1;
+    StateMachine<?> machine;
     int number;
     ScriptedShard firstShard = this;
     int linearizableReads;
@@ -183,6 +184,7 @@ final class ScriptedShard {
             case "group" -> "bank";
             case "node" -> node;
             case "shards" -> shards;
+            case "machine" -> machine;
             case "options" -> OPTIONS;
             case "leads" -> node.equals("n1");
             case "isRemote" -> node.equals("client");

@@ -50,6 +50,9 @@ final class ProjectionMutants {
                 Mutant.of("added shard ignores the others", SOURCE, "it writes beside the data of fewer shards")
                         .patch("actor/feed/TargetPositions.java", "target.positionOf(0)", "other")
                         .caughtByUnitTest(RULES + "anAddedShardWritesNothingBesideTheDataOfFewerShards"),
+                Mutant.of("partition rules are alike", SOURCE, "a rebuild keeps the rows that have changed shards")
+                        .patch("actor/feed/ShardLayout.java", "!rule.equals(written.rule)", "false")
+                        .caughtByUnitTest(RULES + "aTargetOfAnotherPartitionRuleIsNotWritten"),
                 Mutant.of("idle projection polls", SOURCE, "its shard never becomes quiescent")
                         .patch("actor/feed/ProjectionRunner.java", "watch(idle);", "poll();")
                         .caughtByUnitTest(RULES + "anIdleProjectionSeldomWakesItsShardAndStillFailsOver"));

@@ -39,7 +39,7 @@ public record ProjectionNotes(
         GAP,
         /** It has the state from before an export was edited. */
         EDITED,
-        /** It was written by another number of shards. */
+        /** It was written by another number of shards, or under another partition rule. */
         RESHARDED;
 
         public boolean needsOperator() {
