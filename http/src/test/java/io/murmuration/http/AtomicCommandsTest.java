@@ -9,7 +9,9 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Changed;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
+import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.Rows;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.FromCaller;
 import io.murmuration.sharding.ShardSettings;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.Test;
@@ -34,6 +37,10 @@ final class AtomicCommandsTest {
 
     record Holders(String one, String other) implements Query<String> {}
 
+    record Exceed(String key, String limit) implements Command<Void> {}
+
+    record Endless(String seat) implements Query<String> {}
+
     private static final StateMachine<Entities<String>> MACHINE = Entities.startingFrom("", Take.class, Take::seat)
             .partitionedAt('/')
             .calling(Take.class, Holder.class)
@@ -47,6 +54,12 @@ final class AtomicCommandsTest {
                     Holders.class,
                     Holders::one,
                     (holder, rows, query) -> holder + rows.query(new Holder(query.other())))
+            .answeringRows(Endless.class, Endless::seat, (holder, rows, query) -> readTooMuch(rows, query.seat()))
+            .kind(
+                    "excesses",
+                    Entities.startingFrom(0, Exceed.class, Exceed::key)
+                            .onRows(Exceed.class, AtomicCommandsTest::exceed))
+            .publishing(String.class, Duration.ofDays(1), 1 << 24)
             .kind(
                     "bookings",
                     Entities.startingFrom(0, Book.class, Book::booking)
@@ -62,6 +75,24 @@ final class AtomicCommandsTest {
     AtomicCommandsTest() {
         join(GROUP.ready());
         join(SHARDS.ready());
+    }
+
+    private static String readTooMuch(Rows rows, String seat) {
+        IntStream.rangeClosed(0, 10_000).forEach(at -> rows.query(new Holder(seat)));
+        return "";
+    }
+
+    private static Applied<Integer, Void> exceed(int entity, Rows rows, Exceed exceed, Meta meta) {
+        if (exceed.limit().equals("reads")) {
+            readTooMuch(rows, exceed.key());
+        }
+        String large = "x".repeat(100_000);
+        Applied<Integer, Void> result = Applied.of(entity);
+        for (int at = 0; at < 50; at++) {
+            rows.call(new Take(exceed.key() + at, exceed.limit().equals("writes") ? large : "small"));
+            result = result.publish(large);
+        }
+        return result;
     }
 
     private static <T> T join(CompletionStage<T> stage) {
@@ -101,6 +132,26 @@ final class AtomicCommandsTest {
         Changed changed = join(GROUP.watch(before + 1).runWith(Sink.head(), TestNode.NODE.system()));
         assertThat(changed.command()).isEqualTo(book);
         assertThat(changed.meta().caller()).contains("ann");
+    }
+
+    @Test
+    void anExceededLimitIsABadRequestThatNamesItButNoKey() throws IOException {
+        try (HttpServer server = TestNode.empty(SHARDS, "")
+                .command(Exceed.class)
+                .query(Endless.class)
+                .bind()) {
+            for (String limit : List.of("reads", "writes", "publishes")) {
+                Wire.Reply reply = Wire.post(server.port(), "/exceed", "{\"key\":\"z/A\",\"limit\":\"" + limit + "\"}");
+                assertThat(reply.status()).as(limit).isEqualTo(400);
+                assertThat(reply.body())
+                        .contains(limit, limit.equals("reads") ? "10,000" : "4,194,304")
+                        .doesNotContain("z/A");
+            }
+            Wire.Reply reply = Wire.get(server.port(), "/endless?seat=z/A");
+            assertThat(reply.status()).isEqualTo(400);
+            assertThat(reply.body()).contains("the query reads more than 10,000 rows");
+        }
+        assertThat(join(SHARDS.query(new Holder("z/A0"), LONG))).isEmpty();
     }
 
     @Test

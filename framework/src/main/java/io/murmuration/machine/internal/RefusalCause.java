@@ -43,7 +43,9 @@ public enum RefusalCause {
             Pattern.DOTALL);
 
     private static final Pattern INVALID_CALL =
-            Pattern.compile(refused("(?<cause>" + quote(Refusals.INVALID_CALL) + "[^.]*\\.)"));
+            Pattern.compile(refused("(?<cause>" + quote(Refusals.INVALID_CALL) + "[^.]*\\."
+                    + "|The fold publishes [\\d,]+ bytes of events, and the limit is [\\d,]+\\."
+                    + "|Its entity, rows, timers, effects and events exceed [\\d,]+ bytes\\.)"));
 
     private final Pattern pattern;
 
@@ -65,7 +67,7 @@ public enum RefusalCause {
         return failure != null && BROKEN_INDEX.matcher(failure).matches();
     }
 
-    /** Why a call between entities was refused, in a sentence that any caller may see; null for other failures. */
+    /** Why a call, or the total size of a result, was refused, in a sentence that any caller may see; or else null. */
     public static @Nullable String ofCall(@Nullable String failure) {
         Matcher refusal = INVALID_CALL.matcher(String.valueOf(failure));
         return refusal.lookingAt() ? refusal.group("cause") : null;
