@@ -5,8 +5,11 @@ import static io.murmuration.machine.ScriptedEntities.VALUE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.machine.internal.IndexNotReady;
+import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.RefusalCause;
+import io.murmuration.machine.internal.Refusals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,7 +51,7 @@ final class PartitionsTest {
                 .table(NUMBERS)
                 .index(VALUE)
                 .index(GLOBAL)
-                .calling(Select.class)
+                .calling(Select.class, Run.class)
                 .publishing(Seen.class, Duration.ofDays(1), 1 << 20)
                 .onRows(Run.class, (entity, rows, run, meta) -> run.body().apply(rows))
                 .paging(Browse.class, Browse::range, (page, query) -> page)
@@ -56,8 +59,11 @@ final class PartitionsTest {
     }
 
     private void apply(String key, Function<Rows, Applied<Long, Void>> body) {
-        Meta meta = new Meta(++index, 1, Instant.EPOCH, Duration.ZERO, new UUID(0, 0), 0);
-        state = machine.apply(state, new Run(key, body), meta).state();
+        state = machine.apply(state, new Run(key, body), nextMeta()).state();
+    }
+
+    private Meta nextMeta() {
+        return new Meta(++index, 1, Instant.EPOCH, Duration.ZERO, new UUID(0, 0), 0);
     }
 
     private void run(String key, Consumer<Rows> body) {
@@ -231,5 +237,37 @@ final class PartitionsTest {
             assertThatThrownBy(() -> state.rows(VALUE.all().in(partition)))
                     .matches(thrown -> RefusalCause.of(thrown.toString()).isOfRange());
         }
+    }
+
+    @Test
+    void tooManyDeletedRowsRefuseAReadOnlyUntilTheyAreSwept() {
+        for (int batch = 0; batch < 11; batch++) {
+            String prefix = batch + "-";
+            run("acme/a", rows -> IntStream.range(0, 920).forEach(n -> rows.put(NUMBERS, prefix + n, 7)));
+        }
+        RowRange<Integer> taken = VALUE.is(7).in("acme");
+        Run delete = new Run("acme/a", rows -> Applied.of(0L).delete());
+        assertThatThrownBy(() -> run("acme/c", rows -> {
+                    rows.call(delete);
+                    rows.page(taken);
+                }))
+                .as("a retry would delete them again")
+                .matches(Refusals::isOfInput)
+                .hasMessageContaining("that it has deleted");
+
+        apply(delete.key(), delete.body());
+        for (Consumer<Rows> read :
+                List.<Consumer<Rows>>of(rows -> rows.page(taken), rows -> rows.query(new Select(taken)))) {
+            assertThatThrownBy(() -> run("acme/c", read)).hasCauseInstanceOf(IndexNotReady.class);
+            assertThatThrownBy(() -> read.accept(state.rowsOf("acme/c")))
+                    .matches(thrown -> RefusalCause.of(thrown.toString()) == RefusalCause.ROWS_NOT_SWEPT);
+        }
+
+        state = machine.apply(state, Maintenance.SWEEP, nextMeta()).state();
+        run("acme/c", rows -> {
+            assertThat(rows.page(taken).values()).isEmpty();
+            IntStream.range(0, 9_000)
+                    .forEach(n -> assertThat(rows.find(NUMBERS, "r")).isEmpty());
+        });
     }
 }

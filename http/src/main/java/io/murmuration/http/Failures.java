@@ -169,6 +169,8 @@ final class Failures {
         } else if (cause == RefusalCause.INDEX_NOT_READY) {
             remind(cause, source, failure);
             return retry(Code.UNAVAILABLE, outcome, index + "is being built.");
+        } else if (cause == RefusalCause.ROWS_NOT_SWEPT) {
+            return retry(Code.UNAVAILABLE, outcome, "The rows of a deleted entity are being removed.");
         } else if (call != null && outcome != Outcome.APPLIED) {
             return Problem.of(Code.INVALID, outcome, call);
         } else if (cause.isOfRange() && outcome != Outcome.APPLIED) {
@@ -213,6 +215,8 @@ final class Failures {
         String remedy = switch (cause) {
             case FOREIGN_POSITION -> Refusals.FOREIGN_POSITION;
             case MALFORMED_POSITION -> "Its position is malformed. " + Refusals.INVALID_POSITION;
+            case FOREIGN_PARTITION -> Refusals.FOREIGN_PARTITION;
+            case MALFORMED_PARTITION -> "Its partition must be a valid key without the separator.";
             case LIMIT_TOO_LOW -> "Its limit must be at least 1.";
             default -> "Check its bounds.";
         };

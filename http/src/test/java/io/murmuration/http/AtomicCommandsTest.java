@@ -13,6 +13,7 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rows;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.Table;
 import io.murmuration.machine.internal.FromCaller;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
@@ -41,6 +42,10 @@ final class AtomicCommandsTest {
 
     record Endless(String seat) implements Query<String> {}
 
+    record Scan(String key, String partition) implements Query<Integer> {}
+
+    private static final Table<Integer> LINES = Table.of("lines", Integer.class);
+
     private static final StateMachine<Entities<String>> MACHINE = Entities.startingFrom("", Take.class, Take::seat)
             .partitionedAt('/')
             .calling(Take.class, Holder.class)
@@ -54,6 +59,13 @@ final class AtomicCommandsTest {
                     Holders.class,
                     Holders::one,
                     (holder, rows, query) -> holder + rows.query(new Holder(query.other())))
+            .table(LINES)
+            .answeringRows(
+                    Scan.class,
+                    Scan::key,
+                    (holder, rows, scan) -> rows.page(LINES.all().in(scan.partition()))
+                            .entries()
+                            .size())
             .answeringRows(Endless.class, Endless::seat, (holder, rows, query) -> readTooMuch(rows, query.seat()))
             .kind(
                     "excesses",
@@ -85,6 +97,9 @@ final class AtomicCommandsTest {
     private static Applied<Integer, Void> exceed(int entity, Rows rows, Exceed exceed, Meta meta) {
         if (exceed.limit().equals("reads")) {
             readTooMuch(rows, exceed.key());
+        }
+        if (exceed.limit().equals("partition")) {
+            return Applied.of(entity).publish("other/A", "event");
         }
         String large = "x".repeat(100_000);
         Applied<Integer, Void> result = Applied.of(entity);
@@ -170,5 +185,21 @@ final class AtomicCommandsTest {
             }
         }
         assertThat(join(SHARDS.query(new Holder("x/A"), LONG))).isEmpty();
+    }
+
+    @Test
+    void leavingAPartitionIsABadRequestThatSaysSo() throws IOException {
+        try (HttpServer server = TestNode.empty(SHARDS, "")
+                .command(Exceed.class)
+                .query(Scan.class)
+                .bind()) {
+            for (Wire.Reply reply : List.of(
+                    Wire.post(server.port(), "/exceed", "{\"key\":\"z/A\",\"limit\":\"partition\"}"),
+                    Wire.get(server.port(), "/scan?key=z/A&partition=y"),
+                    Wire.get(server.port(), "/scan?key=z/A&partition=z/"))) {
+                assertThat(reply.status()).isEqualTo(400);
+                assertThat(reply.body()).contains(" partition").doesNotContain("/A");
+            }
+        }
     }
 }

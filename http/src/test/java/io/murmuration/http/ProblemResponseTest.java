@@ -140,4 +140,11 @@ final class ProblemResponseTest {
         assertThat(response.status()).isEqualTo(400);
         assertThat(response.body()).contains("limit must be at least 1").doesNotContain("position");
     }
+
+    @Test
+    void aReadAmongDeletedRowsMayBeRetried() {
+        String refusal = "The range has too many rows of deleted entities. Retry when the group has removed them.";
+        assertThat(ofQuery(QUERY + REFUSED + refusal).body()).contains("503", "being removed");
+        assertThat(ofHeldFold(refusal).status()).isEqualTo(503);
+    }
 }

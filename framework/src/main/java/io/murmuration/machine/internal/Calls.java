@@ -43,6 +43,9 @@ public final class Calls {
     /** The size of all changes that no running fold's writer counts. */
     long settledBytes;
 
+    /** The keys that mark the rows of the entities that called folds have deleted. */
+    final List<byte[]> garbage = new ArrayList<>(0);
+
     Calls(EntityRows rows) {
         this.rows = rows;
         this.root = rows.caller == null ? this : rows.caller.root;
@@ -158,7 +161,7 @@ public final class Calls {
         Cells cells = (Cells) rows.table();
         Catalog.requireTrusted(cells, rows.kinds.indexId(source.index()));
         Optional<String> next = new PageScan(source, rows.kinds, cells, range, rows.filling(entries, range.limit()))
-                .acrossWithoutGaps(() -> rows.countRead(0));
+                .acrossWithoutGaps(rows::countDeleted);
         if (entries.isEmpty()) {
             rows.countRead(0);
         }

@@ -63,6 +63,7 @@ public final class EntityRows implements Rows {
 
     private @Nullable Throwable failure;
     private int reads;
+    private int skipped;
     private int writes;
     private long readBytes;
     private long heldBytes = PageQuery.BYTES_MAX / 2;
@@ -233,7 +234,7 @@ public final class EntityRows implements Rows {
             KeyRange positions = meta == null ? spec.checkedPositions(owner) : spec.positions();
             PageScan scan = new PageScan(source, kinds, cells(), positions, filler);
             Optional<String> next = table == null
-                    ? scan.acrossWithoutGaps(() -> countRead(0))
+                    ? scan.acrossWithoutGaps(this::countDeleted)
                     : scan.within(table, entity, generation(table));
             if (entries.isEmpty()) {
                 countRead(0);
@@ -349,6 +350,16 @@ public final class EntityRows implements Rows {
         reserveMemory();
     }
 
+    /** Counts a row of a deleted entity. A retry finds it swept, unless this command has deleted it. */
+    void countDeleted(byte[] marker) {
+        EntityRows root = root();
+        if (root.calls != null && root.calls.garbage.stream().anyMatch(own -> Arrays.equals(own, marker))) {
+            require(++root.reads, READS_MAX, "reads more than %,d rows, some of an entity that it has deleted");
+        } else if (++root.skipped > READS_MAX) {
+            throw IndexNotReady.unswept();
+        }
+    }
+
     private void reserveMemory() {
         EntityRows root = root();
         long bytes = root.readBytes + writtenBytes();
@@ -449,7 +460,11 @@ public final class EntityRows implements Rows {
         for (Relation table : storedTables()) {
             String generation = generation(table);
             if (writer().deleteRows(table, entity, generation, limit) > limit) {
-                writer().set(Space.GARBAGE.key(table.name(), entity, generation), CellKeys.PRESENT);
+                byte[] marker = Space.GARBAGE.key(table.name(), entity, generation);
+                writer().set(marker, CellKeys.PRESENT);
+                if (caller != null) {
+                    caller.root.garbage.add(marker);
+                }
                 writer().set(Space.GENERATION.key(table.name(), entity), Long.toString(Long.parseLong(generation) + 1));
                 remain = true;
             } else {

@@ -1,6 +1,6 @@
 package io.murmuration.machine.internal;
 
-/** The cause of a refusal that ends when an index has been built, or all members declare a table or kind. */
+/** The cause of a refusal that ends when an index is built, rows are swept, or all members declare a table or kind. */
 public final class IndexNotReady extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
@@ -20,6 +20,11 @@ public final class IndexNotReady extends IllegalStateException {
     static RuntimeException refusal(String index, String problem) {
         String message = problem + " " + Refusals.INDEX_NOT_READY;
         return Refusals.of(message, new IndexNotReady("the index " + index, message));
+    }
+
+    static RuntimeException unswept() {
+        return Refusals.of(
+                Refusals.ROWS_NOT_SWEPT, new IndexNotReady("the removal of deleted rows", Refusals.ROWS_NOT_SWEPT));
     }
 
     /** Refuses a fold that uses a table or kind. */

@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ final class PageScan {
     private final PageSource.Visitor visitor;
     private Optional<String> next = Optional.empty();
     private int skipped;
-    private @Nullable Runnable skipCounter;
+    private @Nullable Consumer<byte[]> skipCounter;
 
     PageScan(PageSource source, Kinds kinds, Cells cells, KeyRange range, PageSource.Visitor visitor) {
         this.source = source;
@@ -44,10 +45,10 @@ final class PageScan {
 
     /**
      * Scans across entities for the fold or query of one. It never ends among deleted rows, because a fold would take
-     * the empty page for proof that a value is unused. Instead it reports each of them to a counter, which throws at
-     * its limit.
+     * the empty page for proof that a value is unused. Instead it reports each of them, by the key that marks it as
+     * garbage, to a counter, which throws at its limit.
      */
-    Optional<String> acrossWithoutGaps(Runnable counter) {
+    Optional<String> acrossWithoutGaps(Consumer<byte[]> counter) {
         skipCounter = counter;
         return across();
     }
@@ -127,16 +128,21 @@ final class PageScan {
                                 CellKeys.parts(entry.key()).get(4))));
     }
 
-    /** Recognizes the cells of deleted entities by a part of their keys, which the generation follows. */
+    /** Recognizes and counts the cells of deleted entities by a part of their keys, which the generation follows. */
     private Predicate<Cell> deleted(int entityPart) {
         if (source.table().isEmpty() || cells.scanPrefix(Space.GARBAGE.key(source.table()), any -> false) == null) {
             return any -> false;
         }
-        Map<List<String>, Boolean> known = new HashMap<>();
-        return cell -> known.computeIfAbsent(
-                CellKeys.parts(cell.key()).subList(entityPart, entityPart + 2),
-                owner -> cells.cell(Space.GARBAGE.key(source.table(), owner.get(0), owner.get(1)))
-                        .exists());
+        Map<List<String>, Cell> known = new HashMap<>();
+        return cell -> {
+            Cell marker = known.computeIfAbsent(
+                    CellKeys.parts(cell.key()).subList(entityPart, entityPart + 2),
+                    owner -> cells.cell(Space.GARBAGE.key(source.table(), owner.get(0), owner.get(1))));
+            if (marker.exists() && skipCounter != null) {
+                skipCounter.accept(marker.key());
+            }
+            return marker.exists();
+        };
     }
 
     private Optional<String> scan(byte[] prefix, Predicate<Cell> deleted, UnaryOperator<Cell> rowOf) {
@@ -170,11 +176,7 @@ final class PageScan {
     }
 
     private boolean skip(String position) {
-        if (skipCounter != null) {
-            skipCounter.run();
-            return true;
-        }
-        return ++skipped <= kinds.batches().skipped() || endAt(position);
+        return skipCounter != null || ++skipped <= kinds.batches().skipped() || endAt(position);
     }
 
     private boolean visit(String position, Cell cell) {

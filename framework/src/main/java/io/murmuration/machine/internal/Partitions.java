@@ -110,8 +110,8 @@ public record Partitions(char separator) {
         if (key.isEmpty() || !separates(entity, key)) {
             return;
         }
-        String why = "The entity " + entity + " publishes an event under the key " + key
-                + ", which is in another partition. Omit the key, or begin it with " + ofKey(entity) + separator + ".";
+        String why = Refusals.FOREIGN_EVENT + " The entity " + entity + " publishes it under the key " + key
+                + ". Omit the key, or begin it with " + ofKey(entity) + separator + ".";
         if (FoldRules.of(table).keepsWork()) {
             throw Refusals.ofInput(why, null);
         }
@@ -124,8 +124,8 @@ public record Partitions(char separator) {
     /** Refuses a range that a fold or query of an entity must not read, even if both are in one shard. */
     void requireReadable(String entity, String partition) {
         if (!checked(partition).equals(ofKey(entity))) {
-            throw Refusals.ofRange("The entity " + entity + " cannot read the partition " + partition
-                    + ". Name its own partition, or send a request to an entity of the other.");
+            throw Refusals.ofRange(Refusals.FOREIGN_PARTITION + " The entity " + entity + " cannot read the partition "
+                    + partition + ". Name its own partition, or send a request to an entity of the other.");
         }
     }
 

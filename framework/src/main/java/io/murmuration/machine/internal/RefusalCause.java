@@ -20,6 +20,8 @@ public enum RefusalCause {
                     quote(Refusals.INVALID_KEY_LIMIT) + "-?\\d+; " + quote(Refusals.LIMIT_TOO_LOW))),
     MALFORMED_POSITION(range(quote(Refusals.INVALID_POSITION))),
     FOREIGN_POSITION(range(quote(Refusals.FOREIGN_POSITION))),
+    FOREIGN_PARTITION(range(quote(Refusals.FOREIGN_PARTITION) + ".*")),
+    MALFORMED_PARTITION(range("Its partition .*")),
     /** Includes every invalid range that the constants above do not match. */
     INVALID_BOUND(
             range(".*"),
@@ -28,6 +30,7 @@ public enum RefusalCause {
                     IllegalArgumentException.class,
                     quote(Refusals.INVALID_KEY_BOUND + "has an unpaired surrogate; use valid Unicode."))),
     INDEX_NOT_READY(refused("The index \\S+ is (being|not) built.* " + quote(Refusals.INDEX_NOT_READY))),
+    ROWS_NOT_SWEPT(refused(quote(Refusals.ROWS_NOT_SWEPT) + "\\.?")),
     INDEX_MISMATCH(quote(Refusals.INDEX_MISMATCH) + ".*"),
     INCOMPATIBLE_RELEASE("The release on \\S+ " + quote(Refusals.INCOMPATIBLE_RELEASE) + ".*"),
     /** A member lacks the level for a command's caller, or else its type. A leader's refusal does not tell which. */
@@ -44,6 +47,7 @@ public enum RefusalCause {
 
     private static final Pattern INVALID_CALL =
             Pattern.compile(refused("(?<cause>" + quote(Refusals.INVALID_CALL) + "[^.]*\\."
+                    + "|" + quote(Refusals.FOREIGN_EVENT)
                     + "|The fold publishes [\\d,]+ bytes of events, and the limit is [\\d,]+\\."
                     + "|Its entity, rows, timers, effects and events exceed [\\d,]+ bytes\\.)"));
 
@@ -67,7 +71,9 @@ public enum RefusalCause {
         return failure != null && BROKEN_INDEX.matcher(failure).matches();
     }
 
-    /** Why a call, or the total size of a result, was refused, in a sentence that any caller may see; or else null. */
+    /**
+     * Why a call, an event or the size of a result was refused, in a sentence that any caller may see; or else null.
+     */
     public static @Nullable String ofCall(@Nullable String failure) {
         Matcher refusal = INVALID_CALL.matcher(String.valueOf(failure));
         return refusal.lookingAt() ? refusal.group("cause") : null;
@@ -76,8 +82,19 @@ public enum RefusalCause {
     /** Whether this concerns the limit, a bound or the position of a page, which the caller chooses. */
     public boolean isOfRange() {
         return switch (this) {
-            case LIMIT_TOO_LOW, MALFORMED_POSITION, FOREIGN_POSITION, INVALID_BOUND -> true;
-            case INDEX_NOT_READY, INDEX_MISMATCH, INCOMPATIBLE_RELEASE, UPGRADE_PENDING, NONE_SET_ASIDE, OTHER -> false;
+            case LIMIT_TOO_LOW,
+                    MALFORMED_POSITION,
+                    FOREIGN_POSITION,
+                    FOREIGN_PARTITION,
+                    MALFORMED_PARTITION,
+                    INVALID_BOUND -> true;
+            case INDEX_NOT_READY,
+                    ROWS_NOT_SWEPT,
+                    INDEX_MISMATCH,
+                    INCOMPATIBLE_RELEASE,
+                    UPGRADE_PENDING,
+                    NONE_SET_ASIDE,
+                    OTHER -> false;
         };
     }
 

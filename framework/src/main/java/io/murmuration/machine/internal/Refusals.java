@@ -21,6 +21,12 @@ public final class Refusals {
     public static final String FOREIGN_POSITION =
             "Its position does not belong to this list. After a change of the filter or order, start without one.";
 
+    /** Follows {@link #INVALID_RANGE} if an entity reads another partition. */
+    public static final String FOREIGN_PARTITION = "It is in another partition.";
+
+    /** Begins the refusal of an event's key. */
+    static final String FOREIGN_EVENT = "The key of an event is in another partition.";
+
     /** Begins the refusal of a key range's limit. */
     public static final String INVALID_KEY_LIMIT = "The limit of a page is ";
 
@@ -35,6 +41,10 @@ public final class Refusals {
 
     /** Ends the refusal of an index that is still to be built. */
     public static final String INDEX_NOT_READY = "Retry when the index is complete.";
+
+    /** Refuses a read of a partition for as long as it would skip too many rows. */
+    static final String ROWS_NOT_SWEPT =
+            "The range has too many rows of deleted entities. Retry when the group has removed them.";
 
     /** Ends the refusal of a table or kind that a member lacks. */
     public static final String NOT_ON_ALL_MEMBERS = "Retry when all members run a release that declares it.";
