@@ -166,6 +166,8 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
         }
         if (rows.onRejection() == OnRejection.KEEP || (ignored != null && command instanceof Response<?, ?>)) {
             FoldWarnings.allDiscarded(rows.table(), command, key);
+        } else if (calls != null && (ignored != null || !result.actions().isEmpty())) {
+            FoldWarnings.allDiscardedUnlessAnswered(rows.table(), command, key);
         }
         if (ignored == null) {
             return rejectionIn(result.state(), result);

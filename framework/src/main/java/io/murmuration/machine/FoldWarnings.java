@@ -19,12 +19,19 @@ final class FoldWarnings {
     }
 
     static void allDiscarded(EntityTable table, Object command, String key) {
-        warn(
-                table,
-                "a rejection discards all that the fold of " + nameOf(command) + " has done"
-                        + " (a fold that calls or is called is all or nothing; to keep something,"
-                        + " check with Rows.query before the first call) entity="
-                        + key);
+        warn(table, ofAllDiscarded(command, key));
+    }
+
+    static void allDiscardedUnlessAnswered(EntityTable table, Object command, String key) {
+        if (table instanceof Cells cells) {
+            cells.warnUnlessAnswered(ofAllDiscarded(command, key));
+        }
+    }
+
+    private static String ofAllDiscarded(Object command, String key) {
+        return "a rejection discards all that the fold of " + nameOf(command) + " has done"
+                + " (a fold that calls or is called is all or nothing; to keep something,"
+                + " check with Rows.query before the first call) entity=" + key;
     }
 
     static void successorProtected(EntityTable table, Object answer, String key) {

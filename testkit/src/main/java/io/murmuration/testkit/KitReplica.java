@@ -12,6 +12,7 @@ import io.murmuration.core.apply.leader.DeliveryLimits;
 import io.murmuration.core.apply.leader.DryRunCopy;
 import io.murmuration.core.apply.leader.LeaderPort;
 import io.murmuration.core.apply.leader.LeaderTasks;
+import io.murmuration.core.apply.leader.ResultPartitions;
 import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.core.apply.leader.SentTooLarge;
 import io.murmuration.core.model.ClientRpc;
@@ -69,6 +70,9 @@ final class KitReplica<S> {
     /** The exceptions of aborted commands, by index. */
     private final Map<Long, Throwable> thrown = new HashMap<>();
 
+    /** The commands that have returned actions, by index. Effects in the heap do not know their entities. */
+    private final Map<Long, Command<?>> emitters = new HashMap<>();
+
     private Machine<S> machine;
     private LeaderTasks tasks;
     private SentCommands sent;
@@ -120,6 +124,17 @@ final class KitReplica<S> {
                 throw new AssertionError("The upgrade would block the effect key \"" + effect.key()
                         + "\", and a group would report: " + why);
             }
+        }
+    }
+
+    /** Checks that the result of an effect stays in its partition. */
+    void requireInPartition(ManagedState.Effect effect, Encoded result) {
+        ResultPartitions partitions = new ResultPartitions(blueprint.machine(), sent, blueprint.codec());
+        Command<?> command = emitters.get(effect.index());
+        String emitter = command == null ? null : partitions.entityOf(command);
+        String why = emitter == null ? null : partitions.whyRefused(emitter, effect, result);
+        if (why != null) {
+            throw new AssertionError("A group would retry this effect for ever: " + why);
         }
     }
 
@@ -200,6 +215,9 @@ final class KitReplica<S> {
             if (effect instanceof Effect.Answer answer && answer.message() instanceof ClientRpc.Outcomes answered) {
                 outcome = answered.outcomes().get(0);
             }
+        }
+        if (folded != null && !folded.result().actions().isEmpty()) {
+            emitters.put(index, folded.command());
         }
         return outcome == null
                 ? new Result(folded, aborted, thrown.get(index))

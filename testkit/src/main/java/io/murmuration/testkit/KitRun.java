@@ -141,8 +141,11 @@ final class KitRun<S> {
                 .filter(effect -> effect.key().equals(key))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("No effect with the key \"" + key + "\" is pending."));
-        Payload completed = new Payload.EffectCompleted(
-                ManagedState.nameOf(key), first.id(), result == null ? null : encoded(result));
+        Encoded command = result == null ? null : encoded(result);
+        if (command != null) {
+            replica.requireInPartition(first, command);
+        }
+        Payload completed = new Payload.EffectCompleted(ManagedState.nameOf(key), first.id(), command);
         applyInternal("The effect's result " + result, completed, result);
         for (Payload.Resume resume = replica.resumable(); resume != null; resume = replica.resumable()) {
             ManagedState.Hold parked = new ManagedState.Parked(resume.queue());

@@ -83,6 +83,9 @@ public interface Cells extends EntityTable {
     /** In a dry run, has the leader log a warning about the current fold. It never affects a result. */
     default void warn(String sentence) {}
 
+    /** Like {@link #warn}, but only if no caller or requester gets the fold's result. */
+    default void warnUnlessAnswered(String sentence) {}
+
     /** Notes that the last write has ended a {@link CalledFold}. */
     default Cells endingCall(int step, int effects) {
         return this;

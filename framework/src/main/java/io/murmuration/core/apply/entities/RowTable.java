@@ -53,8 +53,21 @@ public final class RowTable implements Cells, StoredRows {
      *
      * @param beforeRead receives the name of each entity and row that is used, and may refuse it
      * @param relations likewise for each table and further kind
+     * @param rollbacks receives the sentences of {@link Cells#warnUnlessAnswered}
      */
-    public record Guard(Consumer<String> beforeRead, Consumer<String> relations, Consumer<String> warnings) {}
+    public record Guard(
+            Consumer<String> beforeRead,
+            Consumer<String> relations,
+            Consumer<String> warnings,
+            Consumer<String> rollbacks) {
+        public Guard(Consumer<String> beforeRead, Consumer<String> relations, Consumer<String> warnings) {
+            this(beforeRead, relations, warnings, any -> {});
+        }
+
+        public Guard withRollbacks(Consumer<String> listener) {
+            return new Guard(beforeRead, relations, warnings, listener);
+        }
+    }
 
     /** What all versions of a table share. */
     private record Context(
@@ -435,6 +448,13 @@ public final class RowTable implements Cells, StoredRows {
     public void warn(String sentence) {
         if (context.guard() != null) {
             context.guard().warnings().accept(sentence);
+        }
+    }
+
+    @Override
+    public void warnUnlessAnswered(String sentence) {
+        if (context.guard() != null) {
+            context.guard().rollbacks().accept(sentence);
         }
     }
 

@@ -130,7 +130,7 @@ final class DryRuns {
         if (request != null && state != null) {
             RowTable table = state.table();
             if (table != null) {
-                state.replaceTable(table.guardedBy(guard));
+                state.replaceTable(table.guardedBy(guard.withRollbacks(this::rolledBack)));
             }
             state.evaluator().reportTo(committed.evaluator().monitor(), true);
             copy = new SpeculativeState(state, result.mutable, committed, sent, room, unfinished, port);
@@ -139,6 +139,12 @@ final class DryRuns {
             port.report(
                     "commands are logged without a dry run (the state cannot be copied; make it immutable)",
                     result.failure);
+        }
+    }
+
+    private void rolledBack(String warning) {
+        if (copy != null) {
+            copy.rolledBack(warning);
         }
     }
 

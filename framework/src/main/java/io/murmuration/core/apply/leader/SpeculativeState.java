@@ -10,8 +10,11 @@ import io.murmuration.core.apply.result.ResultWriter;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
+import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.SchemaChange.Step;
+import io.murmuration.machine.spi.Relayed;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The leader's state after the entries that it has decided on, committed or not. Each command is evaluated on it,
  * admitted, and applied to it. Not thread-safe; on the hot path.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class SpeculativeState {
     private static final long REPLY_BYTES_MAX = 32 << 10;
 
@@ -32,11 +36,16 @@ final class SpeculativeState {
     private final EntryApplier applier;
     private final GrowthCheck growth;
     private final Admission admission;
+    private final ResultPartitions partitions;
     private final ResultWriter results;
     private final Upgrades upgrades;
     private final UnfinishedFolds unfinished;
     private final LeaderPort port;
     private byte @Nullable [] result;
+
+    /** The warning of the current fold, which matters only if nobody gets its rejection. */
+    private @Nullable String rollback;
+
     private long repliesEvictedAt = -REPLY_BYTES_MAX;
 
     /** What becomes of an entry that is not admitted. The payload is logged in its place. */
@@ -59,6 +68,8 @@ final class SpeculativeState {
         this.growth = new GrowthCheck(room, copy.blueprint().machine().options());
         this.disk = new DiskCheck(copy);
         this.admission = new Admission(copy, sent, growth, disk);
+        this.partitions = new ResultPartitions(
+                copy.blueprint().machine(), sent, copy.blueprint().codec());
         this.results = new ResultWriter(copy);
         this.upgrades = new Upgrades(copy, results);
         this.unfinished = unfinished;
@@ -135,7 +146,11 @@ final class SpeculativeState {
             // A machine version may have been activated while it was queued.
             change = Objects.requireNonNull(state.schema()).description();
         } else if (change.step() == Step.UPGRADE) {
+            rollback = null;
             Upgrades.Attempt attempt = upgrades.attempt(PreparedEntry.of(entry, state), releases, port);
+            if (rollback != null) {
+                port.warn(rollback);
+            }
             change = attempt.change();
             written = attempt.result();
         }
@@ -155,17 +170,31 @@ final class SpeculativeState {
                 next.keyed() != null && keyBytesMax > 0 ? admission.checkKey(next.keyed(), keyBytesMax) : null;
         refusal = refusal == null ? upgrades.refusal(next.command()) : refusal;
         refusal = refusal == null ? unfinished.refusal(next, state) : refusal;
+        refusal = refusal == null ? partitions.check(next, state) : refusal;
         if (refusal != null) {
             return refusal;
         }
         disk.beforeFold();
+        rollback = null;
         Change change = state.evaluator().evaluate(next);
         refusal = admission.check(next, change);
         refusal = refusal == null ? releases.check(next, change) : refusal;
         if (refusal == null) {
+            if (rollback != null && !isAnswered(next, change.fold().command())) {
+                port.warn(rollback);
+            }
             apply(next, state.logsResults() ? logged(next, change) : change);
         }
         return refusal;
+    }
+
+    void rolledBack(String warning) {
+        rollback = warning;
+    }
+
+    private static boolean isAnswered(PreparedEntry next, Object command) {
+        return Carrier.in(command) instanceof Request<?>
+                || (next.payload() instanceof Payload.Proposed && !(command instanceof Relayed<?>));
     }
 
     /** This state advances by what the replicas will read, so that it cannot differ from theirs. */

@@ -133,6 +133,12 @@ public final class RowEffects extends EffectBacklog {
         return queue == null ? null : RowFormat.effect(rowOf(queue.first()).value());
     }
 
+    /** The cell of the entity that has emitted the first effect of a key, which must have one. Empty if unknown. */
+    public byte[] ownerOfFirst(String name) {
+        return RowFormat.owner(
+                rowOf(Objects.requireNonNull(queue(name)).first()).value());
+    }
+
     @Override
     public @Nullable Effect oldest() {
         if (count() == 0) {

@@ -159,4 +159,15 @@ final class LoggedCallsTest {
                 .contains("feature level 7");
         assertSums(leader);
     }
+
+    @Test
+    void aCalledRejectionIsLoggedOnlyIfNobodyGetsIt() {
+        LoneLeader leader = leader(true);
+        leader.ask(null, new Later("a", "b"));
+        leader.ask(null, new Later("c", "bx"));
+        leader.ask(null, new Add("d", "bx"));
+        leader.pass(200);
+
+        assertThat(leader.warnings).singleElement().asString().contains("discards all", "Add", "entity=c");
+    }
 }

@@ -56,6 +56,7 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
     final SimCodec codec = new SimCodec(null, List.of(), true);
     final List<Object> delivered = new ArrayList<>();
     final List<Entry> log = new ArrayList<>();
+    final List<String> warnings = new ArrayList<>();
     final List<MachineRpc> told = new ArrayList<>();
 
     /** Returns why an effect's attempt fails, or null. */
@@ -259,4 +260,9 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
 
     @Override
     public void report(String sentence, Throwable cause) {}
+
+    @Override
+    public void warn(String sentence) {
+        warnings.add(sentence);
+    }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -65,6 +66,8 @@ final class PartitionedUsersTest {
     // sample users ends
 
     record Invite(String team, Register user) implements Command<Void> {}
+
+    record Mail() {}
 
     record Outcomes(String team) implements Query<String> {}
 
@@ -174,5 +177,42 @@ final class PartitionedUsersTest {
             leader.pass(1);
         }
         assertThat(((Entities<?>) leader.machine.state()).rows(range).entries()).hasSize(count);
+    }
+
+    @Test
+    void theResultOfAnEffectStaysInItsPartitionButASentCommandNeedNot() {
+        var teams = Entities.startingFrom("", Invite.class, Invite::team)
+                .on(
+                        Invite.class,
+                        (team, invite, meta) ->
+                                Applied.of(team).emit("mail", new Mail()).emit("sent", invite.user()));
+        var machine = unchecked()
+                .kind("teams", teams)
+                .emitting(Mail.class)
+                .emitting(Register.class)
+                .partitionedAt('/')
+                .build();
+        Register own = new Register("acme", "ann", "a@x");
+        Register foreign = new Register("zeta", "ann", "a@x");
+
+        var kit = StateMachineTestKit.of(machine).given(new Invite("acme/red", foreign));
+        assertThatThrownBy(() -> kit.whenDelivered("mail", foreign)).hasMessageContaining("another partition");
+        kit.whenDelivered("mail", own).thenSucceeded();
+        kit.whenDelivered("sent", foreign).thenSucceeded();
+
+        for (boolean onDisk : List.of(false, true)) {
+            LoneLeader leader = new LoneLeader(machine, FeatureLevel.LATEST, onDisk);
+            leader.ask(null, new Invite("acme/red", foreign));
+            var id = leader.machine
+                    .appliedState()
+                    .managed()
+                    .effects
+                    .first("mail")
+                    .id();
+            assertThat(leader.commit(new Payload.EffectCompleted("mail", id, leader.codec.encode(foreign))))
+                    .isInstanceOf(Payload.NoOp.class);
+            leader.commit(new Payload.EffectCompleted("mail", id, leader.codec.encode(own)));
+            assertThat(((Entities<?>) leader.machine.state()).find(own.key())).isPresent();
+        }
     }
 }
