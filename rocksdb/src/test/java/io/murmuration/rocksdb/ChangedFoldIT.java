@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -103,7 +104,7 @@ final class ChangedFoldIT {
         try (LocalCluster cluster = new LocalCluster(folder, 1)) {
             recordTransfer(cluster);
             assertThat(checkRelease(cluster.dataDirectory(1)))
-                    .contains(ALARM, "Differences: 1. Verdict: needs a step.");
+                    .contains(ALARM, "The replay has compared", "Differences: 1. Verdict: needs a step.");
 
             Replica<?> changed = cluster.start(1, "disk").start(changedWallets());
             assertThat(join(changed.query(new Balance("a"), LONG))).isEqualTo(40);
@@ -160,7 +161,9 @@ final class ChangedFoldIT {
         ShardedGroup<Entities<Long>> wallets =
                 ShardedGroup.of("wallets", wallets(1), ShardSettings.ofShards(2).withReplicationFactor(1));
         try (LocalCluster cluster = new LocalCluster(folder, 1)) {
-            transfer(cluster.start(1, "heap").start(wallets));
+            ShardedService service = cluster.start(1, "heap").start(wallets);
+            transfer(service);
+            join(service.admin().resumeDeliveries(new UUID(1, 1), LONG)); // as a backup does, which must not count
             cluster.stop(1);
             Path data = cluster.dataDirectory(1);
             assertThat(ReplayTestKit.check(data, wallets)).isEqualTo(new ReplayTestKit.Result(2, false));

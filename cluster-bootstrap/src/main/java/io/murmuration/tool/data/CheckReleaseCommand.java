@@ -102,10 +102,12 @@ public final class CheckReleaseCommand implements Callable<Integer> {
         if (replay == null) {
             report.skipped("A backup has no log, so changed folds were not looked for. Pass --replay for that.");
         } else {
-            add(
-                    DirectoryReplay.run(replay, groups, application.loader, application.settings()),
-                    stored.describe() + " in " + replay,
-                    report);
+            DirectoryReplay replayed = DirectoryReplay.run(replay, groups, application.loader, application.settings());
+            add(replayed, stored.describe() + " in " + replay, report);
+            if (replayed.failure() == null) {
+                report.skipped("Commands before the newest snapshot. The replay has compared " + replayed.commands()
+                        + " after it.");
+            }
         }
         return report;
     }

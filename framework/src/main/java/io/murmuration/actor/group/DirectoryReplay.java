@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The outcome of an {@link OfflineReplay} of some groups, on a temporary copy of a data directory.
  *
  * @param found whether the directory has a replica of any of them
- * @param commands how many folds were compared
+ * @param commands how many folds of the application were compared
  * @param differences where this build would not give a logged result, once for each type of command
  * @param failure why a replica would not start or cannot read its data, or null
  */
@@ -88,7 +88,7 @@ public record DirectoryReplay(
             }
             if (checks != null) {
                 found = true;
-                commands += checks.digests().compared() + checks.logged().compared();
+                commands += checks.commands();
                 typesChanged |=
                         checks.digests().typesChanged() || checks.logged().typesChanged();
                 checks.logged().differences().forEach(differences::putIfAbsent);
@@ -108,7 +108,7 @@ public record DirectoryReplay(
     public String whyEmpty(String what) {
         return found
                 ? "There is nothing to compare for " + what + ". Copy the directory of a node that has applied"
-                        + " commands at feature level 6 or higher since its last snapshot."
+                        + " commands at feature level 6 or higher since its last snapshot or backup."
                 : "There is no replica of " + what + ". Check the name and the directory.";
     }
 }

@@ -17,11 +17,15 @@ import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.actor.transport.RemoteSender;
 import io.murmuration.core.apply.Machine;
+import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.ResultTracker;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.machine.internal.LoggedWrapper;
+import io.murmuration.machine.internal.Maintenance;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -56,8 +60,12 @@ final class OfflineReplay {
     /** The answer to the one read in flight, or why none will come. */
     private final BlockingQueue<StoreMessage.EntriesRead> pages = new LinkedBlockingQueue<>();
 
-    /** An entry either is folded by every replica and has digests, or has a logged result. */
-    record Checks(ResultTracker digests, ResultComparison logged) {}
+    /**
+     * An entry either is folded by every replica and has digests, or has a logged result.
+     *
+     * @param commands how many folds of the application they have compared
+     */
+    record Checks(ResultTracker digests, ResultComparison logged, long commands) {}
 
     private record Loaded(
             ActorRef<StoreMessage> store,
@@ -107,16 +115,37 @@ final class OfflineReplay {
         RecoveredState.checkReplay(core, journal, settings, system.settings().config());
         ResultTracker results = Objects.requireNonNull(core.appliedState().results());
         ResultComparison logged = new ResultComparison(core.appliedState());
+        long commands = 0;
+        long housekeeping = 0;
         long next = core.applied().index() + 1;
         while (next <= journal.commit()) {
             List<Entry> page = read(found.store(), next, journal.commit());
             for (Entry entry : page) {
+                long before = results.compared() + logged.compared();
+                housekeeping += isHousekeeping(
+                                PreparedEntry.of(entry, core.appliedState()).command())
+                        ? 1
+                        : 0;
                 logged.compare(entry);
                 results.replay(entry);
+                // A digest covers all folds since the previous one.
+                long compared = results.compared() + logged.compared() - before;
+                if (compared > 0) {
+                    commands += Math.max(0, compared - housekeeping);
+                    housekeeping = 0;
+                }
             }
             next += page.size();
         }
-        return new Checks(results, logged);
+        return new Checks(results, logged, commands);
+    }
+
+    /** Whether a command runs no fold of the application, like those with which a backup pauses a shard. */
+    private boolean isHousekeeping(@Nullable Encoded command) {
+        return command != null
+                && (command.manifest().equals(Maintenance.class.getName())
+                        || (group.machine().initial() instanceof LoggedWrapper shard
+                                && shard.handlesAlone(command.manifest())));
     }
 
     /** Reads the first entries of a range, because all of them may not fit into the heap. */

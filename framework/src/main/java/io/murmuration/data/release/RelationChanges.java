@@ -135,7 +135,9 @@ final class RelationChanges {
                     .forEach(id -> report.add(
                             SAFE,
                             "The index " + id + " is removed, and its entries are deleted."
-                                    + " If a fold has read it, first take a snapshot on every member."));
+                                    + (described
+                                            ? ""
+                                            : " If a fold has read it, first take a snapshot on every member.")));
         } catch (EntityRefused undeclared) {
             report.add(BREAKING, String.valueOf(undeclared.getMessage()));
         }
