@@ -235,7 +235,7 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
         try {
             result = fold.apply(before, rows, command, meta);
         } finally {
-            rows.requireIntact();
+            rows.endFold();
         }
         Objects.requireNonNull(
                 result, () -> "The fold for " + command.getClass().getSimpleName() + " returned null.");

@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -269,5 +270,35 @@ final class PartitionsTest {
             IntStream.range(0, 9_000)
                     .forEach(n -> assertThat(rows.find(NUMBERS, "r")).isEmpty());
         });
+    }
+
+    @Test
+    void anIndexThatIsPerPartitionInOnlyOnePlaceIsNotSaidToBeMissing() {
+        Index<Long, Long> size = Index.of("size", Long.class, value -> value);
+        var declared =
+                builder().partitionedAt('/').index(size.perPartition()).build().initial();
+        var read = builder().partitionedAt('/').index(size).build().initial();
+        assertThatThrownBy(() -> declared.rows(size.all().in("acme"))).hasMessageContaining("one constant");
+        assertThatThrownBy(() -> read.rows(size.perPartition().all().in("acme")))
+                .hasMessageContaining("one constant");
+        assertThatThrownBy(
+                        () -> declared.rowsOf("acme").page(size.perPartition().all()))
+                .hasMessageContaining("The index size spans");
+    }
+
+    @Test
+    void rowsWorkOnlyOnTheThreadOfTheirFoldAndUntilItReturns() {
+        for (Consumer<Rows> use : List.<Consumer<Rows>>of(
+                rows -> rows.put(NUMBERS, "r", 1), rows -> rows.call(new Run("acme/b", theirs -> Applied.of(1L))))) {
+            Consumer<Rows> elsewhere =
+                    rows -> CompletableFuture.runAsync(() -> use.accept(rows), task -> new Thread(task).start())
+                            .exceptionally(ignored -> null)
+                            .join();
+            assertThatThrownBy(() -> run("acme/a", elsewhere)).hasMessageContaining("another thread");
+
+            List<Rows> leaked = new ArrayList<>();
+            run("acme/a", leaked::add);
+            assertThatThrownBy(() -> use.accept(leaked.get(0))).hasMessageContaining("has returned");
+        }
     }
 }

@@ -16,6 +16,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -190,5 +191,23 @@ final class AtomicCommandsTest {
                 .and()
                 .whenTimePasses(Duration.ofDays(1))
                 .thenState("ann-"::equals);
+    }
+
+    @Test
+    void aFoldMayNotModifyACommandThatItHasCalled() {
+        var bookings = Entities.startingFrom(new Booking(List.of()), Book.class, Book::booking)
+                .on(Book.class, (none, book, meta) -> Applied.of(new Booking(book.seats())));
+        var reusing = Entities.startingFrom(0, Take.class, Take::seat)
+                .kind("bookings", bookings)
+                .calling(Book.class)
+                .onRows(Take.class, (none, rows, take, meta) -> {
+                    List<String> buffer = new ArrayList<>(List.of(take.seat()));
+                    rows.call(new Book("1", buffer));
+                    buffer.clear();
+                    return Applied.of(none);
+                })
+                .build();
+        assertThatThrownBy(() -> StateMachineTestKit.of(reusing).given(new Take("A1")))
+                .hasStackTraceContaining("has modified the called Book");
     }
 }

@@ -46,6 +46,20 @@ public final class Calls {
     /** The keys that mark the rows of the entities that called folds have deleted. */
     final List<byte[]> garbage = new ArrayList<>(0);
 
+    private final List<Exchanged> exchanged = new ArrayList<>(0);
+
+    /** A called fold's actions are encoded after the last fold, and may share objects with its command or reply. */
+    private record Exchanged(Object command, @Nullable Object reply, int hash) {
+        void requireUnmodified() {
+            if (hash != Objects.hash(command, reply)) {
+                throw new IllegalStateException("A fold has modified the called "
+                        + CallTargets.typeOf(command).getSimpleName()
+                        + " or its reply in place, and the called fold may have kept it."
+                        + " Use a copy, such as List.copyOf.");
+            }
+        }
+    }
+
     Calls(EntityRows rows) {
         this.rows = rows;
         this.root = rows.caller == null ? this : rows.caller.root;
@@ -63,6 +77,7 @@ public final class Calls {
 
     /** The actions of the called folds, in the order in which those have ended, and then the caller's own. */
     public List<Action> followedBy(List<Action> own) {
+        exchanged.forEach(Exchanged::requireUnmodified);
         actions.addAll(own);
         return actions;
     }
@@ -99,6 +114,7 @@ public final class Calls {
         }
         rows.continueFrom((EntityState<?>) result.state());
         actions.addAll(result.actions());
+        root.exchanged.add(new Exchanged(command, result.reply(), Objects.hash(command, result.reply())));
         return new Answer<>(Answer.Outcome.ACCEPTED, (R) result.reply(), null);
     }
 

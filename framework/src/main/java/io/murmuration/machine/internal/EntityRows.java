@@ -61,6 +61,9 @@ public final class EntityRows implements Rows {
     /** The rows that were found last, and have not been written since. */
     private final List<Cell> found = new ArrayList<>(0);
 
+    /** The thread of a running fold; otherwise null. */
+    private @Nullable Thread thread;
+
     private @Nullable Throwable failure;
     private int reads;
     private int skipped;
@@ -88,6 +91,7 @@ public final class EntityRows implements Rows {
         this.base = state;
         this.caller = caller;
         this.meta = meta;
+        this.thread = meta == null ? null : Thread.currentThread();
     }
 
     /** The table with the changes so far. */
@@ -141,6 +145,12 @@ public final class EntityRows implements Rows {
     /** Whether the fold has put a row. */
     public boolean hasPut() {
         return hasPut;
+    }
+
+    /** The fold has returned or thrown, so it may no longer use these rows. Throws their first failure. */
+    public void endFold() {
+        thread = null;
+        requireIntact();
     }
 
     /** Throws the first failure again. It may be local to this replica, so no fold may catch it and continue. */
@@ -269,8 +279,9 @@ public final class EntityRows implements Rows {
             return null;
         }
         if (source.table().isEmpty()) {
-            throw Refusals.of("The index " + source.index() + " spans entities. Read it with pagingRows"
-                    + (kinds.partitions().isDeclared() ? ", or add .in(partition) to the range." : "."));
+            throw Refusals.of(
+                    "The index " + IndexSpec.withoutRule(source.index()) + " spans entities. Read it with pagingRows"
+                            + (kinds.partitions().isDeclared() ? ", or add .in(partition) to the range." : "."));
         }
         return own(source.table());
     }
@@ -387,6 +398,7 @@ public final class EntityRows implements Rows {
     private <T> T guarded(Supplier<T> operation) {
         requireIntact();
         try {
+            requireInFold();
             if (meta != null && !cells().rules().usesRows()) {
                 throw Refusals.ofInput("The command of a machine version uses rows, so it runs as a timer.", null);
             }
@@ -394,6 +406,18 @@ public final class EntityRows implements Rows {
         } catch (Throwable thrown) {
             failure = thrown;
             throw thrown;
+        }
+    }
+
+    /** Concurrent or late changes would be lost. Without logged results, a refusal could differ between replicas. */
+    @SuppressWarnings("ReferenceEquality") // threads have no other equality
+    private void requireInFold() {
+        if (meta != null
+                && thread != Thread.currentThread()
+                && FoldRules.of(base.table()).keepsWork()) {
+            throw new IllegalStateException("The Rows of the entity " + entity
+                    + " are used on another thread, or after their fold has returned."
+                    + " Use them only in that fold, without parallel streams or futures.");
         }
     }
 

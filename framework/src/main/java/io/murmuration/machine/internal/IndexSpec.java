@@ -146,7 +146,7 @@ public final class IndexSpec<T, V> implements Index<T, V> {
             throw Refusals.ofRange(String.valueOf(unsupported.getMessage()));
         }
         if (key == null) {
-            throw Refusals.ofRange("A bound of the index " + id + " is null or empty. Pass a value.");
+            throw Refusals.ofRange("A bound of the index " + withoutRule(id) + " is null or empty. Pass a value.");
         }
         // No stored key is as long, so the rest cannot affect a comparison.
         return CellKeys.escaped(Arrays.copyOf(key, Math.min(key.length, SortKeys.BYTES_MAX + 1)));
@@ -258,5 +258,11 @@ public final class IndexSpec<T, V> implements Index<T, V> {
     @Override
     public String toString() {
         return id;
+    }
+
+    /** An id as the application has written it. */
+    static String withoutRule(String id) {
+        int rule = id.indexOf(PER_PARTITION);
+        return rule < 0 ? id : id.substring(0, rule);
     }
 }

@@ -296,6 +296,14 @@ public final class Kinds implements Function<Object, String> {
     }
 
     Relation relationOfIndex(String id) {
+        if (!byIndex.containsKey(id)) {
+            String name = IndexSpec.withoutRule(id);
+            if (byIndex.containsKey(storedIndex(name))) {
+                throw Refusals.of(
+                        "The index " + name + " has .perPartition() either where it is declared or where it is read."
+                                + " Put that on one constant, and use it in both places.");
+            }
+        }
         return declared(byIndex, "index", id);
     }
 

@@ -98,7 +98,7 @@ final class PageScan {
         if (partition != null) {
             prefix = CellKeys.join(prefix, index.prefixOf(kinds.partitions().checked(partition)));
             if (!index.isPerPartition()) {
-                throw Refusals.of("The index " + id + " spans partitions. Add .perPartition() to it.");
+                throw Refusals.of("The index " + id + " spans partitions. Add .perPartition() to its constant.");
             }
         } else if (index.isPerPartition()
                 && !(source.from().isEmpty() && source.until().isEmpty())) {
