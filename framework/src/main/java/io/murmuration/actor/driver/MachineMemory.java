@@ -5,6 +5,7 @@ import io.murmuration.actor.memory.MemoryPool;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.memory.MemoryView;
 import io.murmuration.actor.memory.NodeMemory;
+import io.murmuration.actor.memory.ResultClaims;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Effect;
@@ -45,6 +46,7 @@ final class MachineMemory implements HeapQuota {
     private final EvictionShares.@Nullable Part table;
     private final MemoryPool pool;
     private final MemoryPool.Account data;
+    private final ResultClaims results;
     private boolean dryRuns;
     private long measuredBytes;
 
@@ -58,6 +60,7 @@ final class MachineMemory implements HeapQuota {
         this.table = Blueprint.hasTable(options) ? budget.join(MemoryUse.TABLES, wake) : null;
         this.pool = node.pool(MemoryUse.DATA);
         this.data = pool.open();
+        this.results = new ResultClaims(node);
         this.dryRuns = options.needsDryRun();
         this.measuredBytes = HeapData.of(core.appliedState());
     }
@@ -83,6 +86,7 @@ final class MachineMemory implements HeapQuota {
             feed.limitHeap(pool.share() / FEED_PARTS);
         }
         countData(latest);
+        results.retain(core.appliedState().applied().index(), latest.applied().index());
         RowTable rows = table == null ? null : core.appliedState().table();
         if (table == null || rows == null || rows.backing() == null) {
             return List.of();
@@ -135,6 +139,16 @@ final class MachineMemory implements HeapQuota {
     }
 
     @Override
+    public boolean claimResult(long index, long bytes) {
+        return results.claim(index, bytes);
+    }
+
+    @Override
+    public void releaseResult(long index) {
+        results.release(index);
+    }
+
+    @Override
     public boolean isOverfull() {
         return pool.held() - pool.limit() > pool.limit() / 4;
     }
@@ -165,6 +179,7 @@ final class MachineMemory implements HeapQuota {
     }
 
     void leave() {
+        results.clear();
         watches.leave();
         replies.leave();
         if (table != null) {

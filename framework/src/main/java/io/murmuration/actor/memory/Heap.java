@@ -16,7 +16,7 @@ public interface Heap {
         return fits(bytes, SNAPSHOT_SPARE_PERCENT);
     }
 
-    /** Whether there is room to encode a snapshot. That is routine, so it measures only on a sign of a shortage. */
+    /** Whether there is room for a snapshot or a result. That is routine, so it measures only in a shortage. */
     default boolean canEncode(long bytes) {
         return fits(bytes, SNAPSHOT_SPARE_PERCENT);
     }

@@ -5,6 +5,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -15,6 +16,9 @@ import java.util.stream.Stream;
 public final class NodeMemory {
 
     public static final String KEY = "murmuration.heap-bytes-max";
+
+    /** The sum of all {@link ResultClaims}. */
+    final AtomicLong resultBytes = new AtomicLong();
 
     private final LongSupplier bytesMax;
     private final LongSupplier logBytesMax;

@@ -38,6 +38,7 @@ public final class Evaluator<S> {
     private @Nullable FoldFailed observerFailure;
     private FoldMonitor monitor = FoldMonitor.NONE;
     private boolean dryRuns;
+    private @Nullable ActionMeter meter;
 
     // The time of the last command, which the others of its batch share.
     private LogTime time = LogTime.START;
@@ -58,6 +59,11 @@ public final class Evaluator<S> {
     public void reportTo(FoldMonitor folds, boolean asDryRuns) {
         monitor = folds;
         dryRuns = asDryRuns;
+    }
+
+    /** Only a dry run may have a meter, which refuses results by the memory of its node. */
+    public void meterWith(ActionMeter actions) {
+        meter = actions;
     }
 
     public FoldMonitor monitor() {
@@ -95,7 +101,7 @@ public final class Evaluator<S> {
         List<ManagedTables.Prepared> actions;
         ReplyEncoder.CommandResult outcome;
         try {
-            actions = ManagedTables.prepare(result.actions(), emitters, codec, chain);
+            actions = ManagedTables.prepare(result.actions(), emitters, codec, chain, meterFor(next));
             outcome = replies.outcome(command, result, chain);
         } catch (Throwable thrown) {
             throw failure(command, meta, thrown);
@@ -110,6 +116,15 @@ public final class Evaluator<S> {
                 new Change.Decoded(command, result, table),
                 null,
                 0);
+    }
+
+    /** The command of a machine version is exempt, because all others would wait for it. */
+    private @Nullable ActionMeter meterFor(PreparedEntry next) {
+        if (meter == null || next.command() == null || !state.logsResults()) {
+            return null;
+        }
+        meter.begin(next.index());
+        return meter;
     }
 
     public Meta metaOf(PreparedEntry next) {

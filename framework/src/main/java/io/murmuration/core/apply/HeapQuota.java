@@ -12,6 +12,16 @@ public interface HeapQuota {
         return null;
     }
 
+    /**
+     * Claims heap for the result of an entry until that is applied, in place of its earlier claim, if there is room.
+     */
+    default boolean claimResult(long index, long bytes) {
+        return true;
+    }
+
+    /** Ends any claim of an entry that gets no result. */
+    default void releaseResult(long index) {}
+
     /** Whether the node cannot afford a further copy of all data. */
     default boolean isScarce() {
         return false;

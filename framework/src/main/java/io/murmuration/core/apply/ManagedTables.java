@@ -126,7 +126,11 @@ public final class ManagedTables {
      * Encodes a fold's actions, with digests for any chain. Changes nothing, and throws if a value cannot be encoded.
      */
     static List<Prepared> prepare(
-            List<Action> actions, List<CalledFold> emitters, Codec codec, @Nullable OutcomeChain chain) {
+            List<Action> actions,
+            List<CalledFold> emitters,
+            Codec codec,
+            @Nullable OutcomeChain chain,
+            @Nullable ActionMeter meter) {
         if (actions.isEmpty()) {
             return List.of();
         }
@@ -134,10 +138,13 @@ public final class ManagedTables {
         int emitted = 0;
         for (Action action : actions) {
             Object value = valueOf(action);
-            if (value == null) {
+            Encoded encoded = value == null ? null : encode(action, value, codec);
+            if (meter != null) {
+                meter.add(action.key().length() + (encoded == null ? 0 : encoded.size()));
+            }
+            if (value == null || encoded == null) {
                 all.add(new Prepared(action, null, 0, null));
             } else {
-                Encoded encoded = encode(action, value, codec);
                 all.add(new Prepared(
                         action,
                         encoded,

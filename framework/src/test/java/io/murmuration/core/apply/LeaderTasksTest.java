@@ -406,6 +406,26 @@ class LeaderTasksTest {
     }
 
     @Test
+    void largeEffectsAndTheirResultsAreLimitedInBytes() {
+        tasks.limitData(new HeapQuota() {
+            @Override
+            public long share() {
+                return 600_000;
+            }
+        });
+        String text = "x".repeat(10_000);
+        group.apply(group.proposed("emits", mail("a", text), mail("b", text), mail("c", text), mail("d", text)));
+        after(0);
+        assertThat(started).hasSize(2);
+
+        tasks.delivered(last().id(), group.proposed(text).command());
+        after(0);
+        assertThat(started).hasSize(2);
+        commit();
+        assertThat(started).hasSize(3);
+    }
+
+    @Test
     void withoutMemoryAKeyPassesIfOlderOnesMayBeDropped() {
         tasks.limitData(fullRoom);
 

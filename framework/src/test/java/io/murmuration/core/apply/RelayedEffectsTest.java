@@ -123,6 +123,27 @@ final class RelayedEffectsTest implements LeaderPort {
     }
 
     @Test
+    void largeEffectsWaitForMemoryButNotForAnotherReceiver() {
+        tasks.limitData(new HeapQuota() {
+            @Override
+            public long share() {
+                return 0;
+            }
+        });
+        for (String key : List.of("a1", "a2", "a3", "b1")) {
+            group.apply(group.proposed(
+                    key, new Action.Emit(key, new Carrier<>(key.substring(0, 1), "x".repeat(10_000)))));
+        }
+        List<Attempt> first = after(0);
+        assertThat(first).extracting(each -> each.effect().key()).containsExactly("a1", "b1");
+
+        tasks.delivered(first.get(0).id(), null);
+        assertThat(after(0)).extracting(each -> each.effect().key()).containsExactly("a2");
+        tasks.notDelivered(started.get(0).id(), "refused", null, now());
+        assertThat(after(0)).extracting(each -> each.effect().key()).containsExactly("a3");
+    }
+
+    @Test
     void aPlannedPauseIsVisibleButNeitherLoggedNorCounted() {
         group.apply(group.proposed("a", toReceiver("paused", 1)));
         unavailable(after(0), true);

@@ -26,6 +26,13 @@ final class MemoryMutants {
                 Mutant.of("budget stops a small replica", SOURCE, "one large group stops its neighbours")
                         .patch(MEMORY, "&& data.bytes() >= pool.share()", "")
                         .caughtByUnitTest(SCARCE + "aReplicaExceedsTheBudgetUntilTheHeapIsFullAndThenStopsAlone"),
+                Mutant.of("budget ignores a result's actions", SOURCE, "folds that emit much exhaust the heap")
+                        .patch("core/apply/leader/SpeculativeState.java", "copy.evaluator().meterWith(meter);", "")
+                        .caughtByUnitTest(TESTS + "LargeActionsTest#aTimerWaitsForRoom"),
+                Mutant.of("budget ignores deliveries", SOURCE, "attempts of large effects exhaust the heap")
+                        .patch("core/apply/leader/Deliveries.java", "head.hold(head.bytes);", "")
+                        .caughtByUnitTest("io.murmuration.core.apply.LeaderTasksTest"
+                                + "#largeEffectsAndTheirResultsAreLimitedInBytes"),
                 Mutant.of("budget refuses deletions", SOURCE, "a full node can never free its memory")
                         .patch("core/apply/leader/GrowthCheck.java", "&& growth > 0 ?", "&& growth != 0 ?")
                         .caughtByUnitTest("io.murmuration.core.apply.LeaderTasksTest"

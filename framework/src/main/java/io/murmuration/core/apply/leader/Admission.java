@@ -1,5 +1,6 @@
 package io.murmuration.core.apply.leader;
 
+import io.murmuration.core.apply.ActionMeter;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Change;
@@ -140,6 +141,10 @@ final class Admission {
     /** Finds the cause of a failed evaluation. */
     Refusal refusalOf(PreparedEntry next, FoldFailed failure) {
         Throwable thrown = failure.getCause();
+        if (thrown instanceof ActionMeter.NoRoom) {
+            return new Refusal(FailureCause.NO_MEMORY, GrowthCheck.REFUSAL + thrown.getMessage())
+                    .awaiting("memory for a large result");
+        }
         boolean handled = (blueprint.machine().options().rejectsOnException() && !(thrown instanceof OutOfMemoryError))
                 || thrown instanceof EntityRefused;
         String unreadable = (handled || state.logsResults())

@@ -2,6 +2,7 @@ package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
+import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.leader.LeaderPort.Attempt;
 import io.murmuration.core.apply.tables.EffectBacklog;
 import io.murmuration.core.apply.tables.ReplyLimits;
@@ -40,6 +41,7 @@ final class Deliveries {
 
     private final AppliedState<?> state;
     private final DeliveryWindow window;
+    private final DeliveryBytes inFlight = new DeliveryBytes();
     private final DeliveryLimits limits;
     private final MachineOptions.Backlog backlogLimit;
     private final LeaderPort port;
@@ -52,7 +54,8 @@ final class Deliveries {
     private final PriorityQueue<Head> retries =
             new PriorityQueue<>(1, (one, other) -> Long.signum(one.deadline - other.deadline));
     /**
-     * By type, the heads that wait for a slot. They have no attempt yet, so they can neither time out nor be given up.
+     * By type, the heads that wait for a slot or for memory. They have no attempt yet, so they can neither time out nor
+     * be given up.
      */
     private final Map<String, ArrayDeque<Head>> withoutSlot = new LinkedHashMap<>();
 
@@ -69,6 +72,7 @@ final class Deliveries {
     private final class Head {
         final UUID id;
         final String type;
+        final int bytes;
 
         /** The name of its key. */
         final String queue;
@@ -82,6 +86,7 @@ final class Deliveries {
         /** When the running attempt times out, or the next one starts. */
         long deadline;
 
+        int heldBytes;
         long fill;
         String error = "";
         boolean hasFailed;
@@ -93,11 +98,21 @@ final class Deliveries {
             this.queue = queue;
             this.receiver = receiver;
             this.id = effect.id();
+            this.bytes = DeliveryBytes.of(effect.value());
             this.type = effect.value().manifest();
         }
 
         String destination() {
             return receiver == null ? type : receiver;
+        }
+
+        boolean fits() {
+            return inFlight.admits(destination(), bytes);
+        }
+
+        void hold(int held) {
+            inFlight.add(destination(), (long) held - heldBytes);
+            heldBytes = held;
         }
 
         Attempt attempt() {
@@ -115,10 +130,14 @@ final class Deliveries {
         this.window = new DeliveryWindow(state);
         boolean relays = blueprint.machine().commands().stream().anyMatch(Relayed.class::isAssignableFrom);
         this.codec = relays ? blueprint.codec() : null;
-        this.receivers = new Receivers<>(limits);
+        this.receivers = new Receivers<>(limits, Head::fits);
         this.limits = limits;
         this.backlogLimit = blueprint.machine().options().backlog();
         this.port = port;
+    }
+
+    void limitData(HeapQuota room) {
+        inFlight.limit(room);
     }
 
     void begin(long now) {
@@ -135,6 +154,7 @@ final class Deliveries {
         backlog().listen(null);
         running.values().forEach(head -> port.abandon(head.attempt()));
         running.clear();
+        inFlight.clear();
         heads.clear();
         fresh.clear();
         withoutSlot.clear();
@@ -180,6 +200,7 @@ final class Deliveries {
     }
 
     private void forget(Head head) {
+        head.hold(0);
         failing.remove(heads.remove(head.queue));
         window.release(head.destination(), head.hasFailed);
     }
@@ -259,7 +280,7 @@ final class Deliveries {
     }
 
     private void startOrWait(Head head, long now) {
-        if (!withoutSlot.containsKey(head.type) && port.reserveHandler(head.type)) {
+        if (!withoutSlot.containsKey(head.type) && head.fits() && port.reserveHandler(head.type)) {
             start(head, now);
         } else {
             withoutSlot.computeIfAbsent(head.type, type -> new ArrayDeque<>()).add(head);
@@ -271,7 +292,7 @@ final class Deliveries {
             if (waiting.element().attempts > 0 && !hasRoomForRetry()) {
                 waiting.element().deadline = now;
                 retries.add(waiting.remove());
-            } else if (port.reserveHandler(waiting.element().type)) {
+            } else if (waiting.element().fits() && port.reserveHandler(waiting.element().type)) {
                 start(waiting.remove(), now);
             } else {
                 return;
@@ -304,6 +325,7 @@ final class Deliveries {
 
     private void start(Head head, long now) {
         head.effect = backlog().first(head.queue);
+        head.hold(head.bytes);
         runningRetries += head.attempts > 0 && head.receiver == null ? 1 : 0;
         head.attempts = Math.min(head.attempts, Integer.MAX_VALUE - 1) + 1;
         head.attempt = ++attempts;
@@ -325,6 +347,8 @@ final class Deliveries {
         }
         if (head.receiver != null) {
             receivers.answered(head.receiver);
+        } else if (result != null) {
+            head.hold(DeliveryBytes.of(result));
         }
         head.succeeded = true;
         failing.remove(head);
@@ -351,6 +375,7 @@ final class Deliveries {
         Head head = heads.get(completed.key());
         if (head != null && head.succeeded && head.id.equals(completed.id())) {
             head.succeeded = false;
+            head.hold(0);
             head.performed = true;
             head.resultWaits = refusal.cause().isTemporary() || refusal.cause() == FailureCause.UNREADABLE_ENTITY;
             retryLater(head, refusal.why(), refusal.thrown(), now);
@@ -406,6 +431,7 @@ final class Deliveries {
         Head head = running.remove(attempt);
         if (head != null) {
             head.effect = null;
+            head.hold(0);
         }
         if (head != null && head.attempts > 1 && head.receiver == null) {
             runningRetries--;

@@ -180,6 +180,7 @@ public final class LeaderTasks {
         this.room = room;
         dryRuns.limitData(room);
         pressure.limitData(room);
+        deliveries.limitData(room);
     }
 
     /** {@return the state after the last dry run, or else the applied one} */

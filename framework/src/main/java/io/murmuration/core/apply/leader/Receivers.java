@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ final class Receivers<E> {
     private static final long REPORT_EVERY_NANOS = 300_000_000_000L;
 
     private final DeliveryLimits limits;
+    private final Predicate<E> fits;
     private final Map<String, Receiver> byName = new HashMap<>();
     /** Includes every receiver for which an attempt may start. */
     private final Set<Receiver> changed = new LinkedHashSet<>();
@@ -50,7 +52,9 @@ final class Receivers<E> {
     private record Wait<E>(
             long until, String receiver, @Nullable E effect) {}
 
-    Receivers(DeliveryLimits limits) {
+    /** An effect must fit if its receiver has no attempt running, because only the end of one repeats that test. */
+    Receivers(DeliveryLimits limits, Predicate<E> fits) {
+        this.fits = fits;
         this.limits = limits;
     }
 
@@ -89,7 +93,10 @@ final class Receivers<E> {
         for (Iterator<Receiver> each = changed.iterator(); each.hasNext(); each.remove()) {
             Receiver receiver = each.next();
             int allowed = receiver.pauses > 0 ? 1 : limits.concurrency();
-            if (!receiver.pausing && !receiver.waiting.isEmpty() && receiver.running < allowed) {
+            if (!receiver.pausing
+                    && !receiver.waiting.isEmpty()
+                    && receiver.running < allowed
+                    && fits.test(receiver.waiting.element())) {
                 receiver.running++;
                 running++;
                 return receiver.waiting.remove();

@@ -1,5 +1,6 @@
 package io.murmuration.core.apply.leader;
 
+import io.murmuration.core.apply.ActionMeter;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Change;
 import io.murmuration.core.apply.EntryApplier;
@@ -37,6 +38,7 @@ final class SpeculativeState {
     private final GrowthCheck growth;
     private final Admission admission;
     private final ResultPartitions partitions;
+    private final ActionMeter meter;
     private final ResultWriter results;
     private final Upgrades upgrades;
     private final UnfinishedFolds unfinished;
@@ -70,6 +72,8 @@ final class SpeculativeState {
         this.admission = new Admission(copy, sent, growth, disk);
         this.partitions = new ResultPartitions(
                 copy.blueprint().machine(), sent, copy.blueprint().codec());
+        this.meter = new ActionMeter(copy, room);
+        copy.evaluator().meterWith(meter);
         this.results = new ResultWriter(copy);
         this.upgrades = new Upgrades(copy, results);
         this.unfinished = unfinished;
@@ -95,6 +99,7 @@ final class SpeculativeState {
         if (refusal == null) {
             return null;
         }
+        meter.refused(next.index());
         RefusalOutcome outcome = admission.outcomeOf(next, refusal);
         // A Gateway resends a command that gets no answer.
         boolean unanswered = outcome == RefusalOutcome.OVERLOADED && unfinished.mayEndSoon(next, state);

@@ -128,14 +128,17 @@ public final class ResultWriter {
     }
 
     private FoldFailed tooLarge(PreparedEntry next, Change change) {
-        return refusal(
-                next,
-                change,
-                String.format(
-                        Locale.ROOT,
-                        "Its entity, rows, timers, effects and events exceed %,d bytes."
-                                + " Split the work into several steps.",
-                        Payload.Evaluated.RESULT_BYTES_MAX));
+        return FoldFailed.threw(
+                state.blueprint().group(), next.index(), change.fold().command(), tooLarge());
+    }
+
+    /** The refusal of a result that no entry can hold. */
+    public static RuntimeException tooLarge() {
+        return Refusals.of(String.format(
+                Locale.ROOT,
+                "Its entity, rows, timers, effects and events exceed %,d bytes."
+                        + " Split the work into several steps.",
+                Payload.Evaluated.RESULT_BYTES_MAX));
     }
 
     private FoldFailed refusal(PreparedEntry next, Change change, String why) {
