@@ -4,8 +4,8 @@ import java.util.Optional;
 
 /**
  * The rows of one entity during one fold or query. A fold sees its own changes. They take effect together with its
- * result, unless it throws, or rejects its command without {@link #keepOnRejection}. A fold may use them only on its
- * own thread, and until it returns.
+ * result, unless it throws, or rejects its command without {@link #keepOnRejection}. Not thread-safe. In a machine with
+ * calls, a fold fails if it uses them on another thread.
  *
  * <p>A fold may read 10,000 rows and write 1,000, with 4 MiB each way and 128 KiB in one row. A query may read as much.
  * The folds and queries that it calls share these limits, and their entities count too. It may call 100 commands in

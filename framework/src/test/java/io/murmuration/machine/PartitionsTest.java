@@ -287,6 +287,23 @@ final class PartitionsTest {
     }
 
     @Test
+    void aMachineWithoutCallsMayHandItsRowsToAnotherThread() {
+        record Put() implements Command<Void> {}
+        var released = Entities.startingFrom(0L, Put.class, put -> "a")
+                .table(NUMBERS)
+                .onRows(Put.class, (count, rows, put, meta) -> {
+                    CompletableFuture.runAsync(() -> rows.put(NUMBERS, "r", 1), task -> new Thread(task).start())
+                            .join();
+                    return Applied.of(1L);
+                })
+                .build();
+
+        var result = released.apply(released.initial(), new Put(), new Meta(1, 1, Instant.EPOCH, Duration.ZERO));
+
+        assertThat(result.state().rowsOf("a").find(NUMBERS, "r")).contains(1);
+    }
+
+    @Test
     void rowsWorkOnlyOnTheThreadOfTheirFoldAndUntilItReturns() {
         for (Consumer<Rows> use : List.<Consumer<Rows>>of(
                 rows -> rows.put(NUMBERS, "r", 1), rows -> rows.call(new Run("acme/b", theirs -> Applied.of(1L))))) {

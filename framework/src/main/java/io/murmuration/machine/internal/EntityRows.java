@@ -409,11 +409,15 @@ public final class EntityRows implements Rows {
         }
     }
 
-    /** Concurrent or late changes would be lost. Without logged results, a refusal could differ between replicas. */
+    /**
+     * Concurrent or late changes would be lost. Without logged results, a refusal could differ between replicas. A
+     * machine without calls may hand its rows to another thread and wait, which 0.4.0 allows.
+     */
     @SuppressWarnings("ReferenceEquality") // threads have no other equality
     private void requireInFold() {
         if (meta != null
                 && thread != Thread.currentThread()
+                && kinds.hasCalls()
                 && FoldRules.of(base.table()).keepsWork()) {
             throw new IllegalStateException("The Rows of the entity " + entity
                     + " are used on another thread, or after their fold has returned."
