@@ -52,7 +52,7 @@ public interface Index<T, V> {
 
     /**
      * {@return this index, ordered by {@linkplain EntityBuilder#partitionedAt partition} before value} Read it with
-     * {@link RowRange#in}. It is another index than the one without this call, so a running service builds it anew.
+     * {@link RowRange#in}. It is another index than the one without this call, so a running service builds it again.
      *
      * @since 0.5.0
      */
