@@ -188,6 +188,12 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
 
     private void checkSparing(Kind kind, EntityRows rows, Applied<E, R> result, C command, String key) {
         if (leavesData(kind, rows, result)) {
+            if (rows.calledCommands() != null) {
+                // It keeps the answer pending. The calls alone could be the debit of a transfer without its credit.
+                throw Refusals.of("The sender " + key + " was deleted, and another entity has its key, so the fold of"
+                        + " its answer cannot store an entity, a row or a timer. A fold with calls is all or nothing."
+                        + " Deploy one that stores nothing if it receives the initial entity, or discard the answer.");
+            }
             FoldWarnings.successorProtected(rows.table(), command, key);
         }
     }

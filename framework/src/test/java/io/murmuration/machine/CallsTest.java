@@ -265,7 +265,7 @@ final class CallsTest {
             rows.call(new Run("b", BUSY));
             rows.delete(NUMBERS, "undone");
             rows.put(NUMBERS, "late", 9);
-            return Applied.of(9L).cancel("t");
+            return Applied.of(9L).cancel("t").delete();
         });
         script.deliver(response, calling(NOTHING, new Run("b", BUSY)));
 
@@ -273,7 +273,27 @@ final class CallsTest {
         ScriptedEntities expected = new ScriptedEntities();
         expected.run(calling(BUSY, new Run("b", BUSY)));
         assertThat(cellsOf(script)).isEqualTo(cellsOf(expected));
-        assertThat(script.warnings).singleElement().asString().contains("its sender was deleted");
+        assertThat(script.warnings).isEmpty();
+    }
+
+    @Test
+    void theAnswerOfAReplacedSenderWaitsIfOnlyItsCallsCouldBeKept() {
+        Carrier<?> response = sentBy(script.apply(sentBy(script.run(ASK))));
+        script.run(DELETE);
+        script.run(ADD);
+        Run debit = new Run("b", ADD);
+        Body putting = (entity, rows) -> {
+            rows.put(NUMBERS, "n", 7);
+            return calling(NOTHING, debit).apply(entity, rows);
+        };
+
+        for (Body refund : List.of(calling(ADD, debit), putting)) {
+            assertThatThrownBy(() -> script.deliver(response, refund)).hasMessageContaining("all or nothing");
+        }
+
+        script.deliver(response, calling(NOTHING, debit));
+        assertThat(script.state.find("a")).contains(1L);
+        assertThat(script.state.find("b")).contains(1L);
     }
 
     @SuppressWarnings("deprecation") // the entity types of machine.spi

@@ -29,6 +29,9 @@ final class CallMutants {
                 Mutant.of("call keeps a replaced sender's rows", SOURCE, "an index lists rows that no entity has")
                         .patch("machine/EntityFold.java", "hidden.discardHidden();", "hidden.rollBack();")
                         .caughtByUnitTest(CALLS + "theAnswerOfAReplacedSenderKeepsItsCallsAndSparesTheSuccessor"),
+                Mutant.of("call outlives a replaced sender's change", SOURCE, "a refund is debited but not credited")
+                        .patch("machine/EntityFold.java", "if (rows.calledCommands() != null) {", "if (false) {")
+                        .caughtByUnitTest(CALLS + "theAnswerOfAReplacedSenderWaitsIfOnlyItsCallsCouldBeKept"),
                 Mutant.of("caller owns the effects of its calls", SOURCE, "an export lists them under another entity")
                         .patch("core/apply/ManagedTables.java", "rows.emittedBy(called);", "")
                         .caughtByUnitTest("io.murmuration.testkit.sim.node.LoggedCallsTest"
