@@ -426,6 +426,30 @@ class LeaderTasksTest {
     }
 
     @Test
+    void aLargeEffectThatHangsDelaysNoSmallOneAndItsRetryNoNewOne() {
+        tasks.limitData(new HeapQuota() {
+            @Override
+            public long share() {
+                return 0;
+            }
+        });
+        String text = "x".repeat(10_000);
+        group.apply(group.proposed("emits", mail("hangs", text), mail("large", text), mail("small", "x")));
+        after(0);
+        assertThat(started).extracting(each -> each.effect().key()).containsExactly("hangs", "small");
+        tasks.delivered(last().id(), null);
+        after(1_000);
+        tasks.delivered(last().id(), null);
+        after(400);
+
+        group.apply(group.proposed("emits", mail("new", text)));
+        after(0);
+        assertThat(started)
+                .extracting(each -> each.effect().key())
+                .containsExactly("hangs", "small", "large", "hangs", "new");
+    }
+
+    @Test
     void withoutMemoryAKeyPassesIfOlderOnesMayBeDropped() {
         tasks.limitData(fullRoom);
 

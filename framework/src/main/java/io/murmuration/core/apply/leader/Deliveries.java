@@ -54,10 +54,12 @@ final class Deliveries {
     private final PriorityQueue<Head> retries =
             new PriorityQueue<>(1, (one, other) -> Long.signum(one.deadline - other.deadline));
     /**
-     * By type, the heads that wait for a slot or for memory. They have no attempt yet, so they can neither time out nor
-     * be given up.
+     * By type, the heads that wait for a slot. They have no attempt yet, so they can neither time out nor be given up.
      */
     private final Map<String, ArrayDeque<Head>> withoutSlot = new LinkedHashMap<>();
+
+    /** Likewise by account, those that wait for memory. */
+    private final Map<String, ArrayDeque<Head>> withoutMemory = new LinkedHashMap<>();
 
     /** By attempt id, which is also the order of their deadlines. */
     private final Map<Long, Head> running = new LinkedHashMap<>();
@@ -86,6 +88,12 @@ final class Deliveries {
         /** When the running attempt times out, or the next one starts. */
         long deadline;
 
+        /**
+         * Where its bytes count. A handler may hang for one key, so the large effects of a type and their retries each
+         * have their own. It changes only while no bytes are held.
+         */
+        String account;
+
         int heldBytes;
         long fill;
         String error = "";
@@ -100,6 +108,7 @@ final class Deliveries {
             this.id = effect.id();
             this.bytes = DeliveryBytes.of(effect.value());
             this.type = effect.value().manifest();
+            this.account = receiver != null ? receiver : bytes == 0 ? type : "large " + type;
         }
 
         String destination() {
@@ -107,11 +116,11 @@ final class Deliveries {
         }
 
         boolean fits() {
-            return inFlight.admits(destination(), bytes);
+            return inFlight.admits(account, bytes);
         }
 
         void hold(int held) {
-            inFlight.add(destination(), (long) held - heldBytes);
+            inFlight.add(account, (long) held - heldBytes);
             heldBytes = held;
         }
 
@@ -158,6 +167,7 @@ final class Deliveries {
         heads.clear();
         fresh.clear();
         withoutSlot.clear();
+        withoutMemory.clear();
         retries.clear();
         receivers.clear();
         failing.clear();
@@ -237,6 +247,7 @@ final class Deliveries {
         } else {
             fresh.remove(head);
             withoutSlot.values().forEach(waiting -> waiting.remove(head));
+            withoutMemory.values().forEach(waiting -> waiting.remove(head));
             retries.remove(head);
         }
     }
@@ -256,7 +267,7 @@ final class Deliveries {
         int timedOut = 0;
         for (Head head = oldestRunning(); head != null && Deadline.due(head.deadline, now); head = oldestRunning()) {
             timedOut += head.receiver == null ? 1 : 0;
-            ArrayDeque<Head> waiting = withoutSlot.get(head.type);
+            ArrayDeque<Head> waiting = withoutMemory.getOrDefault(head.account, withoutSlot.get(head.type));
             if (waiting != null && !waiting.isEmpty()) {
                 waiting.addFirst(waiting.removeLast()); // The newest goes first, as below.
             }
@@ -268,7 +279,11 @@ final class Deliveries {
         for (Head head = receivers.next(now); head != null; head = receivers.next(now)) {
             start(head, now);
         }
-        withoutSlot.values().forEach(waiting -> resume(waiting, now));
+        if (!withoutMemory.isEmpty()) {
+            withoutMemory.values().forEach(waiting -> resume(waiting, now));
+            withoutMemory.values().removeIf(ArrayDeque::isEmpty);
+        }
+        withoutSlot.values().forEach(waiting -> resumeThoseWithMemory(waiting, now));
         withoutSlot.values().removeIf(ArrayDeque::isEmpty);
         while (mayRetry() && Deadline.due(retries.element().deadline, now)) {
             startOrWait(retries.remove(), now);
@@ -280,10 +295,26 @@ final class Deliveries {
     }
 
     private void startOrWait(Head head, long now) {
-        if (!withoutSlot.containsKey(head.type) && head.fits() && port.reserveHandler(head.type)) {
+        if (!head.fits() || withoutMemory.containsKey(head.account)) {
+            awaitMemory(head);
+        } else if (!withoutSlot.containsKey(head.type) && port.reserveHandler(head.type)) {
             start(head, now);
         } else {
             withoutSlot.computeIfAbsent(head.type, type -> new ArrayDeque<>()).add(head);
+        }
+    }
+
+    private void awaitMemory(Head head) {
+        withoutMemory
+                .computeIfAbsent(head.account, account -> new ArrayDeque<>())
+                .add(head);
+    }
+
+    private void resumeThoseWithMemory(ArrayDeque<Head> waiting, long now) {
+        resume(waiting, now);
+        while (!waiting.isEmpty() && !waiting.element().fits()) {
+            awaitMemory(waiting.remove());
+            resume(waiting, now);
         }
     }
 
@@ -392,6 +423,7 @@ final class Deliveries {
         if (!keepsFailing(head)) {
             window.leftOutUntil(Deadline.after(now, limits.backoffMaxNanos()));
         } else if (head.receiver == null) {
+            head.account = head.bytes == 0 ? head.type : "retried " + head.type;
             retries.add(head);
         } else {
             receivers.addAt(head.deadline, head.receiver, head);

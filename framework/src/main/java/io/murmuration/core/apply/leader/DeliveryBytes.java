@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Bounds the size of the effects that are being delivered, and of their results until those are applied. A destination
+ * Bounds the size of the effects that are being delivered, and of their results until those are applied. An account
  * takes at most half of what the others leave, but always one effect, so one that hangs stops no other. Not
  * thread-safe.
  */
@@ -17,7 +17,7 @@ final class DeliveryBytes {
     /** The limit is this fraction of the replica's share, because an attempt holds several forms of its effect. */
     private static final int PARTS = 16;
 
-    private final Map<String, Long> byDestination = new HashMap<>();
+    private final Map<String, Long> byAccount = new HashMap<>();
     private HeapQuota room = HeapQuota.UNLIMITED;
     private long total;
 
@@ -29,21 +29,21 @@ final class DeliveryBytes {
         room = quota;
     }
 
-    boolean admits(String destination, int bytes) {
-        Long own = total == 0 ? null : byDestination.get(destination);
+    boolean admits(String account, int bytes) {
+        Long own = total == 0 ? null : byAccount.get(account);
         return own == null || own + bytes <= room.share() / PARTS - total;
     }
 
     /** A negative number releases bytes. */
-    void add(String destination, long bytes) {
+    void add(String account, long bytes) {
         if (bytes != 0) {
             total += bytes;
-            byDestination.merge(destination, bytes, (held, added) -> held + added == 0 ? null : held + added);
+            byAccount.merge(account, bytes, (held, added) -> held + added == 0 ? null : held + added);
         }
     }
 
     void clear() {
-        byDestination.clear();
+        byAccount.clear();
         total = 0;
     }
 }
