@@ -30,8 +30,16 @@ public final class ActionMeter {
     public static final class NoRoom extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        NoRoom(String why) {
+        private final long bytes;
+
+        NoRoom(String why, long bytes) {
             super(why, null, false, false);
+            this.bytes = bytes;
+        }
+
+        /** Timers wait by size, so that one that never fits does not block smaller ones. */
+        public String awaited() {
+            return "memory for a result of at least " + (Long.highestOneBit(bytes) >> 10) + " KiB";
         }
     }
 
@@ -60,11 +68,13 @@ public final class ActionMeter {
         claimedBytes = bytes;
         TableMemory.ofTable(state.table()).used((int) encodedBytes);
         if (!room.claimResult(index, COPIES * bytes)) {
-            throw new NoRoom(String.format(
-                    Locale.ROOT,
-                    "Its timers, effects and events take at least %,d bytes."
-                            + " Retry later, split the work into several steps, or raise the heap.",
-                    bytes));
+            throw new NoRoom(
+                    String.format(
+                            Locale.ROOT,
+                            "Its timers, effects and events take at least %,d bytes."
+                                    + " Retry later, split the work into several steps, or raise the heap.",
+                            bytes),
+                    bytes);
         }
     }
 

@@ -141,9 +141,9 @@ final class Admission {
     /** Finds the cause of a failed evaluation. */
     Refusal refusalOf(PreparedEntry next, FoldFailed failure) {
         Throwable thrown = failure.getCause();
-        if (thrown instanceof ActionMeter.NoRoom) {
+        if (thrown instanceof ActionMeter.NoRoom noRoom) {
             return new Refusal(FailureCause.NO_MEMORY, GrowthCheck.REFUSAL + thrown.getMessage())
-                    .awaiting("memory for a large result");
+                    .awaiting(noRoom.awaited());
         }
         boolean handled = (blueprint.machine().options().rejectsOnException() && !(thrown instanceof OutOfMemoryError))
                 || thrown instanceof EntityRefused;

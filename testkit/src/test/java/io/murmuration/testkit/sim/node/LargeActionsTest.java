@@ -50,6 +50,7 @@ final class LargeActionsTest implements HeapQuota {
                 case "emit" -> result = result.emit(key, new Mail(TEXT));
                 case "publish" -> result = result.publish(key, new Mail(TEXT));
                 case "schedule" -> result = result.schedule(key, Duration.ofDays(1), new Act(act.key(), TEXT, 0));
+                case "huge" -> result = result.schedule(key, Duration.ZERO, new Act(act.key(), "emit", 4_000));
                 default -> result = result.schedule(key, Duration.ZERO, new Act(act.key(), "emit", 1_000));
             }
         }
@@ -104,6 +105,21 @@ final class LargeActionsTest implements HeapQuota {
         leader.pass(10_000);
 
         assertThat(leader.delivered).hasSize(1_000);
+    }
+
+    @Test
+    void aTimerThatNeverFitsDoesNotBlockASmallerOne() {
+        LoneLeader leader = leader(FeatureLevel.LATEST);
+        leader.ask(null, new Act("a", "huge", 1));
+        leader.ask(null, new Act("b", "later", 1));
+        leader.pass(100);
+        assertThat(leader.machine.appliedState().managed().timers.parkedCount()).isEqualTo(2);
+
+        freeBytes = 3 << 20;
+        leader.pass(10_000);
+
+        assertThat(leader.delivered).hasSize(1_000);
+        assertThat(leader.machine.appliedState().managed().timers.parkedCount()).isOne();
     }
 
     @Test
