@@ -37,6 +37,14 @@ public final class Reordered {
     private static final Set<Class<?>> IMMUTABLE_SETS =
             Set.of(Set.of(1).getClass(), Set.of(1, 2, 3).getClass());
 
+    /** The JDK creates the components and their accessors anew for each call. */
+    private static final ClassValue<RecordComponent[]> COMPONENTS = new ClassValue<>() {
+        @Override
+        protected RecordComponent[] computeValue(Class<?> type) {
+            return type.getRecordComponents();
+        }
+    };
+
     private final Consumer<RecordComponent> pinned;
 
     private Reordered(Consumer<RecordComponent> pinned) {
@@ -128,7 +136,7 @@ public final class Reordered {
     }
 
     private Object record(Object value) {
-        RecordComponent[] components = value.getClass().getRecordComponents();
+        RecordComponent[] components = COMPONENTS.get(value.getClass());
         try {
             @Nullable Object[] parts = new @Nullable Object[components.length];
             boolean changed = false;
