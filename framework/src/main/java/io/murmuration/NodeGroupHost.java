@@ -8,6 +8,7 @@ import io.murmuration.actor.memory.MemoryExtension;
 import io.murmuration.actor.memory.MemoryPool;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.node.NodeRuntime;
+import io.murmuration.actor.replica.NodeActivationHolds;
 import io.murmuration.spi.Ancestry;
 import io.murmuration.spi.CallObserver;
 import io.murmuration.spi.GroupHost;
@@ -181,6 +182,11 @@ final class NodeGroupHost implements GroupHost {
     @Override
     public void excludeFromObservation(String group) {
         node.observers().exclude(group);
+    }
+
+    @Override
+    public void holdActivation(String group, boolean held) {
+        NodeActivationHolds.of(system).set(group, held);
     }
 
     Collection<Replica<?>> replicas() {

@@ -108,6 +108,14 @@ public interface GroupHost {
     default void excludeFromObservation(String group) {}
 
     /**
+     * Sets whether this node keeps a group from raising its feature level or machine version, whether or not its
+     * replica is running yet. A group without a level still activates its first one.
+     *
+     * @since 0.5.0
+     */
+    default void holdActivation(String group, boolean held) {}
+
+    /**
      * {@return whether this node reports that it is starved of CPU, so that it should not be given leaderships}
      *
      * @since 0.4.0

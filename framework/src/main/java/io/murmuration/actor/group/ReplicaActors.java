@@ -21,6 +21,7 @@ import io.murmuration.actor.driver.ReplicaLifecycle;
 import io.murmuration.actor.replica.ElectionActor;
 import io.murmuration.actor.replica.LogActor;
 import io.murmuration.actor.replica.MachineActor;
+import io.murmuration.actor.replica.NodeActivationHolds;
 import io.murmuration.actor.replica.NodeDiskSpace;
 import io.murmuration.actor.replica.NodeHandlerSlots;
 import io.murmuration.actor.replica.NodeLinkWindows;
@@ -204,6 +205,7 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                         NodeLinkWindows.of(context.actor().getSystem()),
                         NodeLogDiskBudget.of(context.actor().getSystem()),
                         NodeDiskSpace.of(context.actor().getSystem()),
+                        NodeActivationHolds.of(context.actor().getSystem()),
                         context.codec(),
                         context.group().machine().options(),
                         state.withoutState()),

@@ -37,6 +37,7 @@ public final class LogActor {
             LinkWindows links,
             LogDiskBudget disk,
             DiskSpace space,
+            NodeActivationHolds holds,
             Codec codec,
             MachineOptions options,
             boolean machineWithoutState) {
@@ -64,6 +65,7 @@ public final class LogActor {
         }
         // Pekko keeps this behavior as long as the actor, so it must not hold entries that the core may drop.
         ReplicaContext lean = context.with(context.recovered().withoutEntries());
+        core.holdActivationWhile(() -> holds.includes(lean.group()));
         return Behaviors.setup(actor -> Behaviors.withTimers(timers -> Behaviors.receive(LogMessage.class)
                 .onMessage(ReplicaRefs.class, refs -> {
                     actor.setLoggerName(LogActor.class);

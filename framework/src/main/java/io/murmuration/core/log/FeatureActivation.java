@@ -54,7 +54,7 @@ final class FeatureActivation {
             LogState state, long term, BooleanSupplier mayAppend, MembershipCoordinator.Appender appender, long now) {
         this.state = state;
         this.term = term;
-        this.mayAppend = mayAppend;
+        this.mayAppend = () -> mayAppend.getAsBoolean() && !state.holdsActivation();
         this.appender = appender;
         this.gate = new StateGate(state);
         this.allowed = Support.of(state.settings().capabilities());

@@ -160,7 +160,10 @@ final class Follower {
         } else if (message instanceof LogRpc.ConfirmLevel asked && asked.asksTypes()) {
             announce(from.node(), now);
         } else if (message instanceof LogRpc.ConfirmLevel asked) {
-            Capabilities own = state.settings().capabilities();
+            // After a hold, the next announcement starts another round.
+            Support own = state.holdsActivation()
+                    ? Support.activeIn(state.members())
+                    : Support.of(state.settings().capabilities());
             int version = asked.asksVersion() ? own.machineVersion() : 0;
             send(from.node(), new LogRpc.LevelConfirmed(term, message.sequence(), own.featureLevel(), version));
         }

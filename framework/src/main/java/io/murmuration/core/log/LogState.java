@@ -51,6 +51,7 @@ final class LogState {
     private int redirectPosition;
     private LinkWindows links = new LinkWindows();
     private BooleanSupplier machineBusy = () -> false;
+    private BooleanSupplier activationHeld = () -> false;
 
     LogState(Peer self, LogSettings settings, Recovered recovered) {
         this.self = self;
@@ -125,6 +126,15 @@ final class LogState {
 
     boolean isMachineBusy() {
         return machineBusy.getAsBoolean();
+    }
+
+    void holdActivationWhile(BooleanSupplier held) {
+        activationHeld = held;
+    }
+
+    /** A new group is exempt, because its first command may need a level. */
+    boolean holdsActivation() {
+        return members().featureLevel() > FeatureLevel.BASE && activationHeld.getAsBoolean();
     }
 
     LinkWindows links() {

@@ -309,6 +309,11 @@ public final class ReplicatedLog {
         state.watchMachine(busy);
     }
 
+    /** Lets this node postpone activations. Each attempt asks again. Called before the first message. */
+    public void holdActivationWhile(BooleanSupplier held) {
+        state.holdActivationWhile(held);
+    }
+
     /** Compacts the log up to a durable local snapshot (§7). */
     public List<Effect> compact(Held snapshot, long now) {
         state.prefix().hold(snapshot);

@@ -8,6 +8,10 @@ record Support(int featureLevel, int machineVersion) {
     /** What is assumed of a member that has announced nothing. */
     static final Support NONE = new Support(FeatureLevel.BASE, 0);
 
+    static Support activeIn(Members members) {
+        return new Support(members.featureLevel(), members.machineVersion());
+    }
+
     static Support of(Capabilities capabilities) {
         return new Support(capabilities.featureLevel(), capabilities.machineVersion());
     }

@@ -74,6 +74,7 @@ class LogActorTest {
             new LinkWindows(),
             new LogDiskBudget(Long.MAX_VALUE),
             new DiskSpace(0),
+            new NodeActivationHolds(),
             new TestCodec(),
             Till.machine().options(),
             false));
@@ -333,6 +334,7 @@ class LogActorTest {
                 new LinkWindows(),
                 new LogDiskBudget(Long.MAX_VALUE),
                 new DiskSpace(0),
+                new NodeActivationHolds(),
                 new TestCodec(),
                 Till.machine().options(),
                 false));

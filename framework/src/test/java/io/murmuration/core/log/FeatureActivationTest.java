@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** A leader activates a feature level when all members allow it, and logs only what its members can read. */
@@ -275,6 +276,31 @@ class FeatureActivationTest {
 
         assertThat(refusals(log, new KeyedCommand("a", 1, later).wrapped(), 0)).containsExactly(Refusal.UNKNOWN_TYPE);
         assertThat(refusals(log, new KeyedCommand("b", 1, TAGGED).wrapped(), 0)).isEmpty();
+    }
+
+    @Test
+    void aLeaderActivatesOnlyAfterItsHold() {
+        AtomicBoolean held = new AtomicBoolean(true);
+        ReplicatedLog log = log("l", Logs.members("l").withFeatureLevel(6), 7);
+        log.holdActivationWhile(held::get);
+        log.lead(TERM, new Moment(0, 1_000));
+        log.written(1, 0);
+        log.wake(T);
+        assertThat(level(log)).isEqualTo(6);
+
+        held.set(false);
+        log.wake(2 * T);
+        assertThat(level(log)).isEqualTo(7);
+    }
+
+    @Test
+    void aFollowerWithAHoldConfirmsOnlyAGroupsFirstLevel() {
+        Map.of(THREE, 7, THREE.withFeatureLevel(6), 6).forEach((members, confirmed) -> {
+            ReplicatedLog log = log("a", members, 7);
+            log.holdActivationWhile(() -> true);
+            assertThat(sent(log.receive(peer("l"), new ConfirmLevel(TERM, 1), 0), "l", LevelConfirmed.class))
+                    .containsExactly(new LevelConfirmed(TERM, 1, confirmed));
+        });
     }
 
     @Test

@@ -106,6 +106,8 @@ public final class ServiceNode {
                 var unusedEnd = halt();
             }
         });
+        // Only the map shows whether this definition is refused, and a refused release must be able to roll back.
+        context.groups().holdActivation(group.name(PlacementMap.PLACEMENT), true);
         rounds.start();
     }
 
@@ -160,6 +162,7 @@ public final class ServiceNode {
         if (created != null && !created.equals(group.identity())) {
             return refuse(map, created).thenApply(done -> settings.refresh());
         }
+        context.groups().holdActivation(group.name(PlacementMap.PLACEMENT), false);
         if (!searchedDisk && map.nodes().containsKey(settings.node())) {
             // A former host serves its replicas until they have moved, and then erases them.
             return resumeStored().thenApply(done -> Duration.ZERO);

@@ -6,6 +6,7 @@ import java.util.List;
 final class PartitionMutants {
     private static final String SOURCE = "partitions";
     private static final String RANGES = "io.murmuration.machine.PartitionsTest#";
+    private static final String LEVELS = "io.murmuration.core.log.FeatureActivationTest#";
     private static final String USERS = "io.murmuration.testkit.sim.node.PartitionedUsersTest#";
 
     private PartitionMutants() {}
@@ -21,6 +22,12 @@ final class PartitionMutants {
                                 "a client with another rule reaches the wrong shard")
                         .patch("sharding/ShardedGroup.java", " + partitions.suffix()", "")
                         .caughtByUnitTest(USERS + "theRuleIsPartOfTheGroupNamesAndTheIdentity"),
+                Mutant.of("refused leader activates a level", SOURCE, "the node cannot be rolled back")
+                        .patch("core/log/FeatureActivation.java", " && !state.holdsActivation()", "")
+                        .caughtByUnitTest(LEVELS + "aLeaderActivatesOnlyAfterItsHold"),
+                Mutant.of("refused follower confirms a level", SOURCE, "the node cannot be rolled back")
+                        .patch("core/log/Follower.java", "state.holdsActivation()", "term < 0")
+                        .caughtByUnitTest(LEVELS + "aFollowerWithAHoldConfirmsOnlyAGroupsFirstLevel"),
                 Mutant.of("partition prefix without its end", SOURCE, "acme lists the rows of acme2")
                         .patch(
                                 "machine/internal/IndexSpec.java",

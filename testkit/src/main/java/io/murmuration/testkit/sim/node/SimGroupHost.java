@@ -47,6 +47,11 @@ public final class SimGroupHost implements GroupHost {
         return new LogEncoder(host.nodes().get(host.nodes().size() - 1).group().codec());
     }
 
+    @Override
+    public void holdActivation(String group, boolean held) {
+        host.holds().set(group, held);
+    }
+
     private SimNode node(String group) {
         return host.nodes().stream()
                 .filter(node -> node.group().name().equals(group))

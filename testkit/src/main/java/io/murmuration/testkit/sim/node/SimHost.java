@@ -6,6 +6,7 @@ import io.murmuration.actor.driver.EvictionShares;
 import io.murmuration.actor.driver.LogDiskBudget;
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.memory.NodeMemory;
+import io.murmuration.actor.replica.NodeActivationHolds;
 import io.murmuration.core.model.time.LinkWindows;
 import io.murmuration.core.model.time.LostTime;
 import io.murmuration.testkit.sim.model.Invariant;
@@ -35,6 +36,7 @@ public final class SimHost {
     private EntityScans scans = new EntityScans();
     private ComparisonTurns comparisons = new ComparisonTurns();
     private LinkWindows linkWindows = new LinkWindows();
+    private NodeActivationHolds holds = new NodeActivationHolds();
     private final SimVolume volume = new SimVolume(this);
     private boolean up;
     private long process;
@@ -64,6 +66,7 @@ public final class SimHost {
         scans = new EntityScans();
         SimNode first = nodes.get(0);
         linkWindows = new LinkWindows(nodes.get(nodes.size() - 1).environment().pieceBytesMax());
+        holds = new NodeActivationHolds();
         logDisk = new LogDiskBudget(() -> Math.min(
                 first.environment().logDiskBytesMax() * nodes.size(),
                 volume.space().logBytesMax()));
@@ -121,6 +124,10 @@ public final class SimHost {
 
     EntityScans scans() {
         return scans;
+    }
+
+    NodeActivationHolds holds() {
+        return holds;
     }
 
     LinkWindows linkWindows() {

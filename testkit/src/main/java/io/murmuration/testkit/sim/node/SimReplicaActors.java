@@ -92,6 +92,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 environment.effects(node));
         this.log = new ReplicatedLog(replica.self(), logSettings(), journal);
         log.shareLinks(node.host().linkWindows());
+        log.holdActivationWhile(() -> node.host().holds().includes(node.group().name()));
         this.logDriver = new LogDriver(replica, log, memory, node.host().logDisk(), new LogHost());
         SnapshotSettings settings = tables != null
                 ? tables.settings()
