@@ -36,9 +36,12 @@ final class AnswerFolds {
             Map<Class<?>, Fold<Entities<E>, Object, Object>> folds, Entities<E> state, Request<?> request, Meta meta) {
         Applied<Entities<E>, Object> result;
         boolean refused;
+        String refusal = FoldRules.of(((EntityState<E>) state).table()).refusal();
         try {
-            result = Objects.requireNonNull(folds.get(request.commandType())).apply(state, request.command(), meta);
-            refused = InvalidKeys.isRefusal(result);
+            result = refusal != null
+                    ? FoldWarnings.refused((EntityState<E>) state, request.command(), refusal)
+                    : Objects.requireNonNull(folds.get(request.commandType())).apply(state, request.command(), meta);
+            refused = refusal != null || InvalidKeys.isRefusal(result);
         } catch (RuntimeException thrown) {
             if (!Refusals.isOfInput(thrown)) {
                 throw thrown;

@@ -296,16 +296,16 @@ final class RowsIT {
     void aDiscardedRequestIsAnsweredAsUnknownAndStopsNoReplica() {
         cluster = new LocalCluster(folder, 1);
         var books = start(1, answering());
-        Write tooLarge = new Write("b", 0, 1, 200_000);
+        Write throwing = new Write("b", 0, 1, -1);
         join(books.ask(new Rename("c", "broken"), LONG));
-        join(books.ask(new Ask("c", tooLarge), LONG));
+        join(books.ask(new Ask("c", throwing), LONG));
         discardFailing(books);
         discardFailing(books);
-        join(books.ask(new Ask("a", tooLarge), LONG));
+        join(books.ask(new Ask("a", throwing), LONG));
         discardFailing(books);
         assertThat(books.await(new Title("a"), title -> !title.isEmpty(), LONG).join())
                 .isEqualTo("UNKNOWN");
-        join(books.ask(new Ask("a", tooLarge), LONG));
+        join(books.ask(new Ask("a", throwing), LONG));
         join(books.admin().snapshot(LONG));
         var unreading = start(1, books());
         discardFailing(unreading);

@@ -32,6 +32,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
@@ -79,8 +80,8 @@ final class KitReplica<S> {
     private long receivedIndex;
     private @Nullable Folded folded;
 
-    /** A call of a fold. */
-    record Folded(Command<?> command, Meta meta, Applied<?, ?> result) {}
+    /** A call of a fold. If the dry run has {@code refused} a request, the application's fold took no part. */
+    record Folded(Command<?> command, Meta meta, Applied<?, ?> result, boolean refused) {}
 
     /**
      * The result of an entry.
@@ -95,8 +96,8 @@ final class KitReplica<S> {
             @Nullable Throwable thrown) {}
 
     KitReplica(StateMachine<S> folds, ValueTable values, LogTime start) {
-        StateMachine<S> observed =
-                folds.observed((command, meta, before, result) -> folded = new Folded(command, meta, detached(result)));
+        StateMachine<S> observed = folds.observed((command, meta, before, result) ->
+                folded = new Folded(command, meta, detached(result), refuses(before)));
         // The kit lists all pending work after each command. Rows would give the same results more slowly.
         blueprint = new Blueprint<>("test", SELF, observed, values, SETTINGS).neverStored();
         sent = SentCommands.of(
@@ -149,6 +150,11 @@ final class KitReplica<S> {
     @SuppressWarnings("unchecked") // only the table of any entities changes
     S state() {
         return (S) EntityState.detached(Objects.requireNonNull(machine.state()));
+    }
+
+    private static boolean refuses(@Nullable Object state) {
+        EntityState<?> entities = EntityState.in(Objects.requireNonNull(state));
+        return entities != null && FoldRules.of(entities.table()).refusal() != null;
     }
 
     private static Applied<?, ?> detached(Applied<?, ?> result) {

@@ -126,6 +126,11 @@ final class StateMachineTestKitHistory<S> {
         List<Applied<S, ?>> results = new ArrayList<>();
         S state = machine.initial();
         for (KitReplica.Folded step : steps) {
+            if (step.refused()) {
+                results.add(new Applied<>(
+                        state, null, step.result().reason(), null, step.result().actions()));
+                continue;
+            }
             S given = cast(before.apply(state));
             Fingerprint fingerprint = fingerprint(given);
             Applied<S, ?> result = machine.apply(given, (Command<?>) before.apply(step.command()), step.meta());

@@ -54,7 +54,8 @@ final class ResultComparison {
         compared++;
         String difference;
         try {
-            difference = difference(next, logged, state.evaluator().evaluate(next, logged.command()));
+            difference = difference(
+                    next, logged, state.evaluator().evaluateRefusing(next, logged.command(), logged.refusal()));
         } catch (FoldFailed failure) {
             if (failure.unreadableEntity() != null) {
                 throw new IllegalStateException(failure.problem(), failure);

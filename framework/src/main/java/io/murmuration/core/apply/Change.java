@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param decoded null in a change that is logged, or kept until its commit
  * @param sums in a kept change, the digests of the decoded values, if the replay check is active
  * @param contents in a logged change, the {@link Codec#contents} of a command with an idempotency key
+ * @param refusal why the leader has answered a request without its fold, or null
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record Change(
@@ -36,7 +37,8 @@ public record Change(
         List<ManagedTables.Prepared> actions,
         @Nullable Decoded decoded,
         @Nullable ResultSums sums,
-        long contents) {
+        long contents,
+        @Nullable String refusal) {
     private static final int OVERHEAD_BYTES = 320;
     private static final int ACTION_OVERHEAD_BYTES = 96;
     private static final int EXCEPTION_BYTES = 4 << 10;
@@ -59,9 +61,19 @@ public record Change(
             List<RowTable.Edit> edits,
             Reply reply,
             List<ManagedTables.Prepared> actions,
-            long contents) {
+            long contents,
+            @Nullable String refusal) {
         return new Change(
-                meta, command, wrappers, edits, ReplyEncoder.withoutDigest(reply), actions, null, null, contents);
+                meta,
+                command,
+                wrappers,
+                edits,
+                ReplyEncoder.withoutDigest(reply),
+                actions,
+                null,
+                null,
+                contents,
+                refusal);
     }
 
     public Reply reply() {
@@ -95,7 +107,16 @@ public record Change(
     /** The same change of entities without its table, entities and reply, whose size no budget counts. */
     Change withoutDecoded(@Nullable ResultSums digests) {
         return new Change(
-                meta, command, EntityState.withoutTable(state), edits, result, actions, null, digests, contents);
+                meta,
+                command,
+                EntityState.withoutTable(state),
+                edits,
+                result,
+                actions,
+                null,
+                digests,
+                contents,
+                refusal);
     }
 
     /** The approximate heap that a kept change takes. An action is held both decoded and encoded. */

@@ -87,6 +87,11 @@ public final class Evaluator<S> {
         return evaluate(next, command, state.foldRules());
     }
 
+    /** Evaluates a command under a {@link Change#refusal}. */
+    public Change evaluateRefusing(PreparedEntry next, Encoded command, @Nullable String refusal) {
+        return evaluate(next, command, state.foldRules().refusing(refusal));
+    }
+
     Change evaluate(PreparedEntry next, Encoded encoded, FoldRules rules) {
         Meta meta = metaOf(next);
         Command<?> command = decode(encoded, meta);
@@ -115,7 +120,8 @@ public final class Evaluator<S> {
                 actions,
                 new Change.Decoded(command, result, table),
                 null,
-                0);
+                0,
+                rules.refusal());
     }
 
     /** The command of a machine version is exempt, because all others would wait for it. */
@@ -149,7 +155,11 @@ public final class Evaluator<S> {
     /** Folds a kept change's command again for any observers, because they receive decoded values. */
     void showToObservers(Change kept) {
         if (observed) {
-            var unused = fold(decode(kept.command(), kept.meta()), kept.meta(), state.foldRules(), true);
+            var unused = fold(
+                    decode(kept.command(), kept.meta()),
+                    kept.meta(),
+                    state.foldRules().refusing(kept.refusal()),
+                    true);
         }
     }
 

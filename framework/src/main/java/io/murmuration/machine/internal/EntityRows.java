@@ -326,7 +326,7 @@ public final class EntityRows implements Rows {
         require(++root().writes, WRITES_MAX, "writes more than %,d rows");
         int bytes = writer().setRow(table, take(table, key), row);
         if (bytes > ROW_BYTES_MAX && cells().isDryRun()) {
-            throw Refusals.of(String.format(
+            throw Refusals.ofSize(String.format(
                     Locale.ROOT,
                     "The row %s of %s has %,d bytes, and the limit is %,d. Split it.",
                     key,
@@ -391,7 +391,7 @@ public final class EntityRows implements Rows {
                     : Refusals.INVALID_CALL + "the " + function + " " + exceeds
                             + ", counting the entities and rows of its calls. Split the work of the entity "
                             + root.entity + " into several steps.";
-            throw limit == BYTES_MAX ? Refusals.of(why) : Refusals.ofInput(why, null);
+            throw limit == BYTES_MAX ? Refusals.ofSize(why) : Refusals.ofInput(why, null);
         }
     }
 

@@ -13,19 +13,21 @@ import org.jspecify.annotations.Nullable;
  * @param keepsWork whether the rules of feature level 7 apply
  * @param mismatched the indices in which this replica has found a difference, which only queries and dry runs heed
  * @param catalogs null unless the state belongs to a replica, which replaces its rules after each {@link SchemaChange}
+ * @param refusal the reason with which a request must be refused instead of folded, or null
  */
 public record FoldRules(
         boolean indexesEntities,
         boolean usesRows,
         boolean keepsWork,
         Set<String> mismatched,
-        @Nullable CatalogCache catalogs) {
+        @Nullable CatalogCache catalogs,
+        @Nullable String refusal) {
     /** The rules of the highest level. */
     public static final FoldRules LATEST = new FoldRules(true, true, true);
 
     /** The rules of a level, for a state that belongs to no replica. */
     public FoldRules(boolean indexesEntities, boolean usesRows, boolean keepsWork) {
-        this(indexesEntities, usesRows, keepsWork, Set.of(), null);
+        this(indexesEntities, usesRows, keepsWork, Set.of(), null, null);
     }
 
     /** The same rules on a replica. */
@@ -35,7 +37,8 @@ public record FoldRules(
                 usesRows,
                 keepsWork,
                 new ConcurrentSkipListSet<>(found),
-                keepsWork ? new CatalogCache() : null);
+                keepsWork ? new CatalogCache() : null,
+                null);
     }
 
     /** A read has met a difference, on any thread. On a replica, later ones are refused. */
@@ -53,6 +56,11 @@ public record FoldRules(
 
     /** The same rules for the fold of an activation. */
     public FoldRules withoutRows() {
-        return new FoldRules(indexesEntities, false, keepsWork, mismatched, catalogs);
+        return new FoldRules(indexesEntities, false, keepsWork, mismatched, catalogs, refusal);
+    }
+
+    /** The same rules with a refusal, if there is one. */
+    public FoldRules refusing(@Nullable String why) {
+        return why == null ? this : new FoldRules(indexesEntities, usesRows, keepsWork, mismatched, catalogs, why);
     }
 }

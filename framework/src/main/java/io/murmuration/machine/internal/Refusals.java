@@ -67,6 +67,15 @@ public final class Refusals {
         }
     }
 
+    /** The cause of a refusal for an encoded size, which may differ between releases. */
+    private static final class TooLarge extends IllegalStateException {
+        private static final long serialVersionUID = 1L;
+
+        TooLarge(String message) {
+            super(message);
+        }
+    }
+
     private Refusals() {}
 
     /** A refusal with the problem and its remedy. */
@@ -82,6 +91,16 @@ public final class Refusals {
     /** A refusal that depends only on the command and the state. */
     static RuntimeException ofInput(String message, @Nullable Throwable cause) {
         return of(message, new BadInput(message, cause));
+    }
+
+    /** A refusal for a limit in bytes. */
+    public static RuntimeException ofSize(String message) {
+        return of(message, new TooLarge(message));
+    }
+
+    /** Whether a limit in bytes is the cause. */
+    public static boolean isOfSize(Throwable thrown) {
+        return thrown instanceof EntityRefused && thrown.getCause() instanceof TooLarge;
     }
 
     static RuntimeException ofRange(String remedy) {

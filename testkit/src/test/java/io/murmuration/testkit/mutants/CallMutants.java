@@ -26,6 +26,10 @@ final class CallMutants {
                 Mutant.of("calls share an incarnation", SOURCE, "an entity gets its predecessor's answer")
                         .patch("machine/internal/Incarnations.java", "deletion.step()", "0")
                         .caughtByUnitTest(CALLS + "aKeyThatIsDeletedTwiceInOneEntryTellsItsSendersApart"),
+                Mutant.of("oversized request is retried", SOURCE, "its sender never gets an answer")
+                        .patch("core/apply/leader/Admission.java", "== Origin.REQUEST", "== null")
+                        .caughtByUnitTest("io.murmuration.testkit.OversizedRequestsTest"
+                                + "#theSenderGetsARefusalAndTheReceiverIsUnchanged"),
                 Mutant.of("call keeps a replaced sender's rows", SOURCE, "an index lists rows that no entity has")
                         .patch("machine/EntityFold.java", "hidden.discardHidden();", "hidden.rollBack();")
                         .caughtByUnitTest(CALLS + "theAnswerOfAReplacedSenderKeepsItsCallsAndSparesTheSuccessor"),

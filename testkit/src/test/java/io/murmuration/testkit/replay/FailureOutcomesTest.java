@@ -131,7 +131,8 @@ final class FailureOutcomesTest {
             case INDEX_NOT_READY -> "texts";
             case SENT_TOO_LARGE -> "send c > *5000";
             case UNREADABLE -> "timer t 0 > unreadable";
-            case BAD_VALUE -> "fill *132000";
+            case BAD_VALUE -> "undeclared";
+            case TOO_LARGE -> "fill *132000";
             case INVALID_ROWS -> "put , ";
             case INVALID_KEY -> "send , ";
             case FOLD_THREW, FOLD_FAILED, UNHANDLED -> "throw";

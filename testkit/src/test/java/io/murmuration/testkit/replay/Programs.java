@@ -152,6 +152,7 @@ final class Programs {
         switch (instruction) {
             case "put" -> rows.put(ITEMS, name, new Item(number, ""));
             case "fill" -> IntStream.range(0, number).forEach(at -> rows.put(ITEMS, "r" + at, new Item(at, name)));
+            case "undeclared" -> rows.put(Table.of("undeclared", Item.class), "r", new Item(0, ""));
             case "remove" -> rows.delete(ITEMS, name);
             case "texts" -> rows.page(BY_TEXT.all());
             case "top" -> {

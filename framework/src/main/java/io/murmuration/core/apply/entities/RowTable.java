@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.hash.Digest;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
@@ -14,6 +15,7 @@ import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.IndexCheck;
 import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.StoredRows;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.machine.spi.EntityRefused;
@@ -740,10 +742,13 @@ public final class RowTable implements Cells, StoredRows {
     }
 
     private byte[] encode(String key, Object entity) {
+        Encoded encoded = null;
         try {
-            return Row.valueOf(context.codec().encodeEntity(entity));
+            encoded = context.codec().encodeEntity(entity);
+            return Row.valueOf(encoded);
         } catch (Codec.CodecException refused) {
-            throw new EntityRefused("The entity " + key + " cannot be stored. " + refused.getMessage(), refused);
+            String why = "The entity " + key + " cannot be stored. " + refused.getMessage();
+            throw encoded == null ? new EntityRefused(why, refused) : Refusals.ofSize(why);
         }
     }
 

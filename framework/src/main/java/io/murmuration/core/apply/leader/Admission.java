@@ -122,6 +122,7 @@ final class Admission {
 
     private @Nullable Refusal checkFormats(PreparedEntry next, Change change) {
         String why = EventLimits.whyRefused(change.actions(), state.rules().allowsEvents());
+        boolean ofSize = why != null && state.rules().allowsEvents();
         // A member that is rolled back would take any other cell for an entity.
         if (why == null
                 && !state.rules().storesRows()
@@ -135,7 +136,10 @@ final class Admission {
                 : refusalOf(
                         next,
                         FoldFailed.threw(
-                                blueprint.group(), next.index(), change.fold().command(), Refusals.of(why)));
+                                blueprint.group(),
+                                next.index(),
+                                change.fold().command(),
+                                ofSize ? Refusals.ofSize(why) : Refusals.of(why)));
     }
 
     /** Finds the cause of a failed evaluation. */
@@ -168,6 +172,9 @@ final class Admission {
         if (state.logsResults() && failure.unreadableEntity() != null) {
             return WithheldEntities.refusalOf(thrown, next.entry().id().term());
         }
+        if (Refusals.isOfSize(thrown)) {
+            return new Refusal(FailureCause.TOO_LARGE, why, failure);
+        }
         if (Refusals.isOfInput(thrown)) {
             return new Refusal(FailureCause.INVALID_ROWS, why, failure);
         }
@@ -175,8 +182,16 @@ final class Admission {
                 thrown instanceof EntityRefused ? FailureCause.BAD_VALUE : FailureCause.FOLD_THREW, why, failure);
     }
 
+    /** Whether the entry is a request whose sender should get this refusal as its answer. */
+    boolean answersWith(PreparedEntry next, Refusal refusal) {
+        return refusal.cause().isOfSize() && Origin.of(next, sent, blueprint.codec()) == Origin.REQUEST;
+    }
+
     RefusalOutcome outcomeOf(PreparedEntry next, Refusal refusal) {
         RefusalOutcome outcome = refusal.cause().outcomeFor(Origin.of(next, sent, blueprint.codec()), state.rules());
+        if (outcome == RefusalOutcome.REFUSED && refusal.cause().isOfSize()) {
+            return RefusalOutcome.RETRIED; // No results are logged, or even the refusal is too large to send.
+        }
         boolean bounded = outcome == RefusalOutcome.SET_ASIDE && refusal.cause().isBounded() && !mustKeep(next.timer());
         return bounded && !growth.maySetAside(state) ? RefusalOutcome.DROPPED : outcome;
     }

@@ -28,13 +28,15 @@ public enum FailureCause {
     RELEASES_DIFFER(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
     /** A former leader is still in its dry run of this command. */
     FOLD_UNFINISHED(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
-    SENT_TOO_LARGE(FAILED, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
+    SENT_TOO_LARGE(FAILED, SET_ASIDE, RETRIED, RETRIED, REFUSED, RETRIED),
     /** This release cannot read a stored command or effect. The delivery of an effect fails before any dry run. */
     UNREADABLE(EXEMPT, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
     /** The leader or a voter cannot read an entity or row. The idempotency key stays free for another release. */
     UNREADABLE_ENTITY(FAILED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
-    /** An entity, a row or an event is too large, or cannot be stored. Without logged results, also the above. */
+    /** An entity, a row or an event cannot be stored. Without logged results, also the above. */
     BAD_VALUE(FAILED, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
+    /** What the fold reads, writes or publishes exceeds a limit in bytes. */
+    TOO_LARGE(FAILED, SET_ASIDE, RETRIED, RETRIED, REFUSED, RETRIED),
     /** The fold uses too many rows, or an invalid row key, range or indexed value. */
     INVALID_ROWS(FAILED, SET_ASIDE, RETRIED, RETRIED, REFUSED, RETRIED),
     /** The key of its entity, or of one that it sends a command to, is invalid. */
@@ -76,6 +78,11 @@ public enum FailureCause {
     /** Whether a program may cause it routinely, so that only a limited amount of work is set aside for it. */
     boolean isBounded() {
         return this == FOLD_THREW || this == INVALID_KEY;
+    }
+
+    /** Whether it depends on encoded sizes, so that only a logged result can refuse a request for it. */
+    boolean isOfSize() {
+        return this == SENT_TOO_LARGE || this == TOO_LARGE;
     }
 
     /** Whether it ends without a new release or an operator. */

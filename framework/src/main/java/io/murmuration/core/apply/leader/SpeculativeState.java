@@ -96,6 +96,9 @@ final class SpeculativeState {
             refusal = admission.refusalOf(next, failure);
             releases.postponeIfOfNewTable(refusal);
         }
+        if (refusal != null && decidesResults() && admission.answersWith(next, refusal)) {
+            refusal = refuseRequest(next, refusal.why(), releases);
+        }
         if (refusal == null) {
             return null;
         }
@@ -181,8 +184,30 @@ final class SpeculativeState {
         }
         disk.beforeFold();
         rollback = null;
-        Change change = state.evaluator().evaluate(next);
-        refusal = admission.check(next, change);
+        return admit(next, state.evaluator().evaluate(next), releases);
+    }
+
+    /** Whether no replica evaluates a command again. The test kit's only replica applies the kept change. */
+    private boolean decidesResults() {
+        return state.logsResults() || (!committed.blueprint().stored() && !mutable);
+    }
+
+    /** Applies a result that only sends the refusal. Returns why even that is not admitted, or null. */
+    private @Nullable Refusal refuseRequest(PreparedEntry next, String why, ReleaseGuard releases) {
+        meter.refused(next.index());
+        disk.beforeFold();
+        try {
+            return admit(
+                    next,
+                    state.evaluator().evaluateRefusing(next, Objects.requireNonNull(next.command()), why),
+                    releases);
+        } catch (FoldFailed failure) {
+            return admission.refusalOf(next, failure);
+        }
+    }
+
+    private @Nullable Refusal admit(PreparedEntry next, Change change, ReleaseGuard releases) {
+        Refusal refusal = admission.check(next, change);
         refusal = refusal == null ? releases.check(next, change) : refusal;
         if (refusal == null) {
             if (rollback != null && !isAnswered(next, change.fold().command())) {

@@ -67,5 +67,8 @@ final class Operations {
     /** The key of a called entity, its fold's step, and how many of the following effects that fold has emitted. */
     static final int CALLED = 17;
 
+    /** Why the leader has refused a request for a size. It tells observers and comparisons not to run that fold. */
+    static final int REFUSAL = 18;
+
     private Operations() {}
 }

@@ -58,6 +58,7 @@ public final class ResultReader {
     private @Nullable Encoded command;
     private @Nullable String timer;
     private long contents;
+    private @Nullable String refusal;
     private @Nullable CalledFold called;
     private int calledEffects;
 
@@ -100,7 +101,8 @@ public final class ResultReader {
                         timer, next.timer() == null ? null : next.timer().key())) {
             throw Diverged.aboutCommand(group(), next.index());
         }
-        return Change.logged(state.evaluator().metaOf(next), command, wrappers, edits, reply, actions, contents);
+        return Change.logged(
+                state.evaluator().metaOf(next), command, wrappers, edits, reply, actions, contents, refusal);
     }
 
     /** Whether the leader has found no row for the entry's idempotency key. */
@@ -127,6 +129,7 @@ public final class ResultReader {
             case Operations.PUBLISH -> act(new Action.Publish(in.text(), Undecoded.VALUE), in.encoded());
             case Operations.CONTENTS -> contents = in.number();
             case Operations.TIMER -> timer = in.text();
+            case Operations.REFUSAL -> refusal = in.text();
             case Operations.COMMAND -> command = in.encoded();
             case Operations.WRAPPERS -> wrappers = decode(in.encoded());
             case Operations.WRAPPER_CHANGE -> wrappers = ((LoggedWrapper) wrappers).changedBy(in.bytes());

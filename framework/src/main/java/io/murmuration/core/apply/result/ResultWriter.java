@@ -134,7 +134,7 @@ public final class ResultWriter {
 
     /** The refusal of a result that no entry can hold. */
     public static RuntimeException tooLarge() {
-        return Refusals.of(String.format(
+        return Refusals.ofSize(String.format(
                 Locale.ROOT,
                 "Its entity, rows, timers, effects and events exceed %,d bytes."
                         + " Split the work into several steps.",
@@ -185,6 +185,9 @@ public final class ResultWriter {
         }
         if (next.keyed() != null) {
             out.number(Operations.CONTENTS).number(codec.contents(next.keyed().command()));
+        }
+        if (change.refusal() != null) {
+            out.number(Operations.REFUSAL).text(change.refusal());
         }
         if (!change.command().equals(next.command())) {
             out.number(Operations.COMMAND).encoded(change.command());
