@@ -7,6 +7,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,12 +35,29 @@ final class SoakIT {
                 "-J-XX:TieredStopAtLevel=1");
 
         System.out.println(out);
-        assertThat(code).as(out.toString()).isZero();
+        assertThat(code).as(() -> verdictFirst(out.toString())).isZero();
         assertThat(Files.readString(directory.resolve("report.html")))
                 .contains("The soak passed", ">kill and refill n", ">backup<", "late against early", "Keyed against")
                 .containsPattern("after [1-9][\\d,]* deletions and [1-9][\\d,]* timers")
                 .containsPattern("Restart and refill: \\d+ s[^<]*Snapshots installed: [1-9]")
                 .doesNotContain("ABOVE the container limit");
         assertThat(data).isEmptyDirectory();
+    }
+
+    /** CI shows only the first lines of a failure. */
+    private static String verdictFirst(String output) {
+        Stream<String> verdict = output.lines()
+                .dropWhile(line -> !line.startsWith("The soak "))
+                .takeWhile(line -> !line.startsWith("Report: "));
+        // The count is followed by its causes, and then by the later steps or the figures.
+        Stream<String> failures = output.lines()
+                .dropWhile(line -> !line.contains(" commands failed "))
+                .takeWhile(line -> line.startsWith("[") && !line.contains("] Repeated "));
+        Stream<String> times = output.lines()
+                .filter(Pattern.compile("The capacity is|The load has ended|^Restart and refill")
+                        .asPredicate());
+        return Stream.of(verdict, failures, times, output.lines())
+                .flatMap(lines -> lines)
+                .collect(Collectors.joining("\n"));
     }
 }
