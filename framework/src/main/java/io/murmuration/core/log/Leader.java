@@ -591,6 +591,10 @@ final class Leader {
         return replication.pin(now);
     }
 
+    LongStream advancing(long now) {
+        return replication.advancing(now);
+    }
+
     LongStream lagging() {
         return replication.lagging();
     }

@@ -12,6 +12,9 @@ final class LogMemoryPolicy {
     /** The heap limit divided by this limits the entries cached as objects, and the size of one array. */
     private static final int PARTS = 16;
 
+    /** A smaller snapshot is downloaded too quickly to justify more than the configured tail. */
+    private static final long COSTLY_SNAPSHOT_BYTES = 1 << 20;
+
     private final LogState state;
 
     /** The newest snapshot's index at the last request, and when to repeat the request if there is no newer one. */
@@ -52,15 +55,16 @@ final class LogMemoryPolicy {
      *
      * @param pin the index after which entries must be kept
      * @param lagging the indexes after which the followers may lack entries
+     * @param advancing the same for the followers that are making progress
      */
-    void compact(long pin, LongStream lagging, long now) {
+    void compact(long pin, LongStream lagging, LongStream advancing, long now) {
         LogSettings settings = state.settings();
         LogTail tail = state.tail();
         long share = state.limits().routineBytes();
         if (tail.bytes() <= share / 2) {
             return;
         }
-        state.prefix().trim(pin, Math.min(settings.tailBytesMax(), Math.max(share / 4, tailFor(lagging))), now);
+        trim(pin, Math.min(settings.tailBytesMax(), Math.max(share / 4, tailFor(lagging))), advancing, now);
         long snapshot = state.prefix().index();
         boolean frees = tail.indexBefore(state.applied(), share / 4) > snapshot;
         if (tail.bytes() > share / 2 && frees && (snapshot != askedBehind || Deadline.due(askAt, now))) {
@@ -68,6 +72,16 @@ final class LogMemoryPolicy {
             askAt = now + Leader.ASK_TIMEOUTS * settings.timeoutNanos();
             state.emit(new Effect.TakeSnapshot());
         }
+    }
+
+    /**
+     * Compacts the log to a tail, but not past a follower that is making progress. Under load, each download would make
+     * the followers of other groups lag, until those need snapshots too. A tail of 0 is never extended.
+     */
+    void trim(long pin, long tailBytes, LongStream advancing, long now) {
+        Held snapshot = state.prefix().held();
+        boolean waits = tailBytes > 0 && snapshot != null && snapshot.size() >= COSTLY_SNAPSHOT_BYTES;
+        state.prefix().trim(pin, waits ? Math.max(tailBytes, tailFor(advancing)) : tailBytes, now);
     }
 
     /**

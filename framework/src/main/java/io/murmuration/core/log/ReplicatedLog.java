@@ -317,7 +317,7 @@ public final class ReplicatedLog {
     /** Compacts the log up to a durable local snapshot (§7). */
     public List<Effect> compact(Held snapshot, long now) {
         state.prefix().hold(snapshot);
-        state.prefix().trim(pin(now), now);
+        state.memoryPolicy().trim(pin(now), state.settings().tailBytesMax(), advancing(now), now);
         if (leader != null) {
             leader.offerAgain(now);
         }
@@ -344,7 +344,7 @@ public final class ReplicatedLog {
     /** Sets this log's share of the node's memory; see {@link LogMemoryPolicy#share}. */
     public List<Effect> share(long bytes, boolean strict, long now) {
         state.memoryPolicy().share(bytes, strict);
-        state.memoryPolicy().compact(pin(now), lagging(), now);
+        state.memoryPolicy().compact(pin(now), lagging(), advancing(now), now);
         return state.takeEffects();
     }
 
@@ -356,7 +356,7 @@ public final class ReplicatedLog {
      */
     public List<Effect> shareDisk(long routineShare, long bytesMax, long now) {
         state.limits().shareDisk(routineShare, bytesMax);
-        state.memoryPolicy().compact(pin(now), lagging(), now);
+        state.memoryPolicy().compact(pin(now), lagging(), advancing(now), now);
         return state.takeEffects();
     }
 
@@ -655,6 +655,10 @@ public final class ReplicatedLog {
 
     private long pin(long now) {
         return leader == null ? CompactedPrefix.NO_PIN : leader.pin(now);
+    }
+
+    private LongStream advancing(long now) {
+        return leader == null ? LongStream.empty() : leader.advancing(now);
     }
 
     private LongStream lagging() {

@@ -392,6 +392,13 @@ final class Replication {
                 .mapToLong(each -> Math.max(each.match(), firstBase));
     }
 
+    /** The match indexes of the followers that have lately acknowledged more entries. */
+    LongStream advancing(long now) {
+        return followers.values().stream()
+                .filter(each -> each.counted() > 0 && now - each.lastProgressAt() < PULL_TIMEOUTS * timeout())
+                .mapToLong(Progress::match);
+    }
+
     /** If snapshots follow each other within a round trip, compaction would pass each one before its pull arrives. */
     private long pinOfOffers(Progress progress, long now) {
         boolean expected = progress.state() == Progress.State.SNAPSHOTTING && now - progress.heardAt() < timeout();

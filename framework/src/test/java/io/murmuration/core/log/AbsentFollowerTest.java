@@ -13,7 +13,7 @@ final class AbsentFollowerTest {
     private static final long HEAP = JournaledLog.HEAP_BYTES;
     private static final long LARGE = 1L << 30;
 
-    private final JournaledLog rig = new JournaledLog(FeatureLevel.CHECKED_REPLAY, LARGE);
+    private JournaledLog rig = new JournaledLog(FeatureLevel.CHECKED_REPLAY, LARGE);
 
     /** Writes about so many times the heap. The routine tail is two of those. */
     private void write(int heaps, long snapshotBytes) {
@@ -40,6 +40,20 @@ final class AbsentFollowerTest {
         acknowledgeAll();
         write(1, LARGE);
         assertThat(rig.log.retainedBytes()).isLessThanOrEqualTo(2 * HEAP);
+    }
+
+    @Test
+    void theConfiguredTailAppliesOnlyOnceItHasStoppedAdvancing() {
+        rig = new JournaledLog(FeatureLevel.CHECKED_REPLAY, 1);
+        rig.write(1, 1_000);
+        long match = acknowledgeAll();
+
+        write(6, LARGE);
+        assertThat(rig.log.base().index()).isEqualTo(match);
+
+        rig.now += Replication.PULL_TIMEOUTS * JournaledLog.T;
+        write(1, LARGE);
+        assertThat(rig.log.retainedBytes()).isZero();
     }
 
     @Test

@@ -78,6 +78,9 @@ final class ReadBackMutants {
                 Mutant.of("absent follower gets no tail", SOURCE, "a restart under load downloads every table")
                         .patch("core/log/LogMemoryPolicy.java", "tailFor(lagging)", "0")
                         .caughtByUnitTest(ABSENT + "itsEntriesOutlastTheRoutineTailUntilItHasThem"),
+                Mutant.of("compaction passes a busy follower", SOURCE, "under load, each download causes more")
+                        .patch("core/log/LogMemoryPolicy.java", "tailFor(advancing)", "0")
+                        .caughtByUnitTest(ABSENT + "theConfiguredTailAppliesOnlyOnceItHasStoppedAdvancing"),
                 Mutant.of("new leader keeps no tail", SOURCE, "the previous one downloads its table after a restart")
                         .patch("core/log/Replication.java", "Math.max(each.match(), firstBase)", "each.match()")
                         .caughtByUnitTest(ABSENT + "aNewLeaderKeepsItsWholeLogForAFollowerThatHasNotAnswered"),
