@@ -85,11 +85,22 @@ final class OversizedRequestsTest {
     @Tag("slow")
     @Timeout(300)
     void allReplicasAgreeUnderFaults() {
+        simulate(SimulatedCluster.of(MACHINE));
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(300)
+    void aSimulatedShardAnswersToo() {
+        assertThat(SERVICE.shardOf("sender")).isNotEqualTo(SERVICE.shardOf("receiver"));
+        simulate(SimulatedCluster.of(SERVICE));
+    }
+
+    private static void simulate(SimulatedCluster<Entities<Note>> cluster) {
         // The simulator gives only sent commands and answers their real sizes.
         List<String> ways = List.of("sent", "reply", "+", "+");
         AtomicBoolean refused = new AtomicBoolean();
-        SimulatedCluster.of(MACHINE)
-                .always("a refused request changes nothing", notes -> {
+        cluster.always("a refused request changes nothing", notes -> {
                     refused.compareAndSet(false, textOf(notes, "sender").contains("R"));
                     return textOf(notes, "receiver").replace("+", "").isEmpty();
                 })

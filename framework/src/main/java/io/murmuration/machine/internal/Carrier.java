@@ -13,6 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the type of the requested command
  */
 public sealed interface Carrier<C> extends Command<Void> permits Request, Response {
+    /** The simulator's wrapper around a relayed command, which must fail as that command would. */
+    interface Traced {
+        /** The wrapped command. */
+        Command<?> command();
+    }
+
     /** Identifies the request. */
     UUID id();
 

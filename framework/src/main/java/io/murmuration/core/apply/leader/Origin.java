@@ -36,6 +36,9 @@ public enum Origin {
         if (effect == null ? !delivered : sent.received().apply(value) == null) {
             return ordinary;
         }
+        if (value instanceof Relayed<?> relayed && relayed.command() instanceof Carrier.Traced traced) {
+            value = traced.command();
+        }
         Carrier<?> carrier = Carrier.in(value);
         return carrier == null ? SENT_COMMAND : carrier instanceof Request<?> ? REQUEST : ANSWER;
     }
