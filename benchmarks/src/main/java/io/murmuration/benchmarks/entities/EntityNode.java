@@ -32,7 +32,7 @@ public final class EntityNode {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final int KEY_BASE = 1_000_000_000;
     private static final int FILL_IN_FLIGHT = 2_048;
-    private static final Executor LATER = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+    private static final Executor LATER = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
 
     /** Values are cut from this text, so that they cost little to make and do not compress. */
     private static final String NOISE = noise();

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /** Keeps a fixed number of requests in flight: each reply triggers the next request. Thread-safe. */
 public final class ClosedLoop {
-    private static final Executor LATER = CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
+    private static final Executor LATER = CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final Supplier<CompletionStage<?>> request;
     private final Recorder recorder = new Recorder();

@@ -32,7 +32,9 @@ final class SoakClient {
 
     private static final Comparator<Acknowledged> OLDEST_FIRST =
             (one, other) -> Long.signum(one.dueNanos() - other.dueNanos());
-    private static final Executor LATER = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
+
+    /** On two cores, the default executor would start a thread for each retry. */
+    private static final Executor LATER = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final BiFunction<String, Deposit, CompletionStage<Receipt>> service;
     private final SoakModel model;
@@ -145,7 +147,8 @@ final class SoakClient {
             if (!same) {
                 verdict.violated(
                         "Early key did not deduplicate",
-                        first.call().key() + " got " + first.receipt() + ", and then "
+                        first.call().key() + " got " + first.receipt() + ", and "
+                                + (System.nanoTime() - first.dueNanos()) / 1_000_000_000 + " s later "
                                 + (failure == null ? receipt : cause(failure)) + ".");
             }
         });

@@ -222,6 +222,8 @@ final class SoakRun {
     }
 
     private void audit() throws Exception {
+        // The number of timers might never match.
+        check(!verdict.hasViolation(), "The audit was skipped, because a check has already failed.");
         long accounts = model.accounts();
         for (JvmNode node : cluster.nodes()) {
             cluster.awaitCaughtUp(node);

@@ -22,6 +22,10 @@ final class SoakVerdict {
         violations.merge(rule, new Tally(1, example), Tally::plus);
     }
 
+    synchronized boolean hasViolation() {
+        return !violations.isEmpty();
+    }
+
     synchronized void offered() {
         offered++;
     }

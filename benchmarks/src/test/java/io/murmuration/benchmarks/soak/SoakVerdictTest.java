@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +38,7 @@ final class SoakVerdictTest {
     private final Map<String, Account> accounts = new TreeMap<>();
     private final Map<String, Receipt> replies = new HashMap<>();
     private final Queue<Fault> faults = new ArrayDeque<>();
+    private final Set<Thread> callers = ConcurrentHashMap.newKeySet();
     private long index;
 
     enum Fault {
@@ -140,6 +143,16 @@ final class SoakVerdictTest {
     }
 
     @Test
+    void retriesShareOneThread() {
+        faults.addAll(List.of(Fault.UNKNOWN_AND_LOST, Fault.REFUSE, Fault.REFUSE, Fault.REFUSE));
+        offer(1);
+        await().atMost(Duration.ofSeconds(30)).until(client::isSettled);
+
+        callers.remove(Thread.currentThread());
+        assertThat(callers).hasSize(1);
+    }
+
+    @Test
     void aCommandThatCannotBeSentInTimeHasFailed() {
         long due = System.nanoTime() - Duration.ofMinutes(2).toNanos();
         client.offer(due, false);
@@ -173,6 +186,7 @@ final class SoakVerdictTest {
     }
 
     private CompletionStage<Receipt> ask(String key, Deposit deposit) {
+        callers.add(Thread.currentThread());
         Fault fault = Objects.requireNonNullElse(faults.poll(), Fault.NONE);
         Receipt receipt = replies.getOrDefault(key, new Receipt(after(deposit).total(), ++index));
         int applications = switch (fault) {

@@ -16,7 +16,7 @@ final class Retries {
     /** Longer than a failover, through which the client's session retries by itself. */
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private static final Executor LATER = CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
+    private static final Executor LATER = CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final LongAdder unknown = new LongAdder();
     private final LongAdder refused = new LongAdder();
