@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient.Response;
+import io.murmuration.tool.data.HistoryCommand;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -13,9 +14,9 @@ import picocli.CommandLine.Parameters;
 /** The {@code murmuration entity} commands. */
 @Command(
         name = "entity",
-        description = "Shows the entities of a running group or service as JSON.",
+        description = "Shows the entities of a running group or service as JSON, or their history.",
         mixinStandardHelpOptions = true,
-        subcommands = {EntityCommand.Get.class, EntityCommand.Listing.class})
+        subcommands = {EntityCommand.Get.class, EntityCommand.Listing.class, HistoryCommand.class})
 public final class EntityCommand {
     /** Called by picocli. */
     EntityCommand() {}

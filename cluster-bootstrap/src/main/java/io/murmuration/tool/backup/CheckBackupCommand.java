@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
 import io.murmuration.core.model.table.TablePrefix;
+import io.murmuration.data.archive.Archive;
 import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
@@ -23,15 +24,15 @@ import picocli.CommandLine.Parameters;
 /** The {@code murmuration check-backup} command. */
 @Command(
         name = "check-backup",
-        description = "Reads backups completely and checks them as restore does, without writing anything. Exits with 1"
-                + " unless all are intact.",
+        description = "Reads backups completely and checks them as restore does, without writing anything. For an"
+                + " archive, prints the times that it can restore. Exits with 1 unless all are intact.",
         mixinStandardHelpOptions = true)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class CheckBackupCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "BACKUP",
             arity = "1..*",
-            description = "The file of a group, or the directory of a sharded service.")
+            description = "The file of a group, the directory of a sharded service, or that of backup --follow.")
     private List<Path> paths;
 
     @Mixin
@@ -61,6 +62,9 @@ public final class CheckBackupCommand implements Callable<Integer> {
     private boolean check(Path path, ObjectNode json) {
         List<String> problems = new ArrayList<>();
         try {
+            if (Archive.isArchive(path)) {
+                return ArchiveCheck.run(path, json, output);
+            }
             String content = Files.isDirectory(path) ? checkService(path, json, problems) : checkGroup(path, json);
             output.line("%s is %s: %s.", path, problems.isEmpty() ? "intact" : "not usable", content);
         } catch (IOException unusable) {

@@ -98,7 +98,8 @@ final class Staging implements Closeable {
         }
     }
 
-    private void clear() throws IOException {
+    /** Deletes the unfinished files. */
+    void clear() throws IOException {
         for (Path each : innermostFirst(directory)) {
             if (!each.equals(directory) && !each.equals(directory.resolve(LOCK))) {
                 Files.deleteIfExists(each);

@@ -16,6 +16,7 @@ import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.RemoteCommand;
 import io.murmuration.tool.data.Resharding;
+import io.murmuration.tool.data.TimeRestore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,17 +27,24 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The {@code murmuration restore} command. */
 @Command(
         name = "restore",
         description =
                 "Creates one node's data directory for a new cluster from backups. Run it for every member, with the"
-                        + " same files and options.",
+                        + " same files and options. With --until, it first turns an archive into such a backup.",
         mixinStandardHelpOptions = true)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class RestoreCommand implements Callable<Integer> {
@@ -45,24 +53,27 @@ public final class RestoreCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "BACKUP",
             arity = "1..*",
-            description = "The backups: a file for each group, and a directory for each sharded service.")
+            description = "The backups: a file for each group, and a directory for each sharded service. With"
+                    + " --until, the directory of backup --follow.")
     private List<Path> files;
 
-    @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "A missing or empty directory.")
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            description = "A missing or empty directory. Required without --until.")
     private Path folder;
 
     @Option(
             names = "--node",
-            required = true,
             paramLabel = "NAME",
-            description = "The node that will use the directory.")
+            description = "The node that will use the directory. Required without --until.")
     private String node;
 
     @Option(
             names = "--members",
-            required = true,
             paramLabel = "LIST",
-            description = "The names of the new cluster's voters, separated by commas. Shards are spread over them.")
+            description = "The names of the new cluster's voters, separated by commas. Shards are spread over them."
+                    + " Required without --until.")
     private String memberList;
 
     @Option(
@@ -79,7 +90,13 @@ public final class RestoreCommand implements Callable<Integer> {
     private Resharding resharding;
 
     @Mixin
+    private TimeRestore timeRestore;
+
+    @Mixin
     private Output output;
+
+    @Spec
+    private CommandSpec spec;
 
     /** All groups in the backups by name, including those that are restored on other nodes only. */
     private final Map<String, Restored> groups = new TreeMap<>();
@@ -90,10 +107,47 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (timeRestore.isRequested()) {
+            requireOnlyTimeOptions();
+            timeRestore.run(files.get(0), output);
+            return ExitCodes.FINE;
+        }
+        requireMemberOptions();
         try {
             return restore();
         } finally {
             resharding.close();
+        }
+    }
+
+    private void requireOnlyTimeOptions() {
+        for (OptionSpec given : spec.commandLine().getParseResult().matchedOptions()) {
+            if (!List.of("--until", "--out", "--timeline", "--json").contains(given.longestName())) {
+                throw CommandException.unusable(given.longestName() + " does not go with --until, --out or --timeline."
+                        + " First run murmuration restore ARCHIVE --until TIME --out BACKUP once. Then restore that"
+                        + " backup for each member, with the other options.");
+            }
+        }
+        if (files.size() > 1) {
+            throw CommandException.unusable("--until takes one archive, but there are " + files.size() + " arguments."
+                    + " If the time has a space, put it in quotes.");
+        }
+    }
+
+    private void requireMemberOptions() {
+        List<ArgSpec> missing = Stream.of("--data-dir", "--node", "--members")
+                .filter(name -> !spec.commandLine().getParseResult().hasMatchedOption(name))
+                .<ArgSpec>map(spec::findOption)
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new MissingParameterException(
+                    spec.commandLine(),
+                    missing,
+                    "Missing required option" + (missing.size() > 1 ? "s: " : ": ")
+                            + missing.stream()
+                                    .map(each ->
+                                            "'" + ((OptionSpec) each).longestName() + "=" + each.paramLabel() + "'")
+                                    .collect(Collectors.joining(", ")));
         }
     }
 

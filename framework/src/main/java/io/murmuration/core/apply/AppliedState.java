@@ -65,6 +65,7 @@ public final class AppliedState<S> {
     private boolean wantsSnapshot;
     private Consumer<Change> received = change -> {};
     private long replaysUntil;
+    private boolean acceptsAnySchema;
 
     /** The initial state, at index 0. */
     public AppliedState(Blueprint<S> blueprint, Members base, S initial) {
@@ -115,6 +116,15 @@ public final class AppliedState<S> {
     /** No read is served before this index, so only the data that remains there must fit this release. */
     void replayUntil(long index) {
         replaysUntil = index;
+    }
+
+    /** For an offline replay of logged results, which reads no value and so can misread none. */
+    public void acceptAnySchema() {
+        acceptsAnySchema = true;
+    }
+
+    boolean acceptsAnySchema() {
+        return acceptsAnySchema;
     }
 
     /** Whether the state may hold data that this release would misread, which the end of the replay shows. */

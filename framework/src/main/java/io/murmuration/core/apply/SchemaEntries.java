@@ -125,7 +125,7 @@ public final class SchemaEntries {
 
     static void requireReadable(AppliedState<?> state, long index) {
         ReplicaSchema schema = Objects.requireNonNull(state.schema());
-        List<String> refusals = schema.refusals();
+        List<String> refusals = state.acceptsAnySchema() ? List.of() : schema.refusals();
         if (!refusals.isEmpty()) {
             StoredSchema stored = StoredSchema.read(Objects.requireNonNull(state.table()));
             if (stored != null

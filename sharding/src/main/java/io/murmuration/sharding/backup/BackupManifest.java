@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
+import io.murmuration.data.archive.Archive;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.sharding.ShardedGroup;
 import java.io.IOException;
@@ -143,6 +144,10 @@ public record BackupManifest(UUID id, String service, int replicationFactor, Lis
     /** Fails with a message for the operator. */
     public static BackupManifest read(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
+        if (!Files.isRegularFile(file) && Archive.isArchive(directory)) {
+            throw new IOException(directory + " is an archive of backup --follow. First turn it into a backup with"
+                    + " murmuration restore " + directory + " --until latest --out BACKUP, or with another time.");
+        }
         if (!Files.isRegularFile(file)) {
             throw new IOException(directory + " is a directory without " + FILE + ", so it is not a complete backup of"
                     + " a sharded service. Name the directory that was given to --out, or a backup file.");

@@ -1,0 +1,111 @@
+package io.murmuration.tool.data;
+
+import io.murmuration.core.apply.MachineSettings;
+import io.murmuration.core.model.Entry;
+import io.murmuration.data.archive.Archive;
+import io.murmuration.data.archive.DamagedFile;
+import io.murmuration.data.archive.Interval;
+import io.murmuration.data.archive.LogReplay;
+import io.murmuration.data.archive.StandIn;
+import io.murmuration.data.archive.Timeline;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Partitions;
+import io.murmuration.tool.cli.CommandException;
+import io.murmuration.tool.cli.TimedProgress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Opens an archive for a command, and replays its logs without the application's classes. Not thread-safe. */
+final class ArchiveReader implements AutoCloseable {
+    final Archive archive;
+
+    private final Path scratch;
+    private final Consumer<String> lines;
+    private final TimedProgress progress;
+
+    /** Encodes the mailboxes of shards. */
+    private @Nullable Application standIn;
+
+    ArchiveReader(Path directory, Path scratch, Consumer<String> lines) throws IOException {
+        if (!Files.isReadable(directory)) {
+            throw CommandException.unusable(directory + " does not exist, or this user may not read it.");
+        } else if (!Archive.isArchive(directory)) {
+            throw CommandException.unusable(directory + " is not an archive, so it has no log. Name the directory that"
+                    + " was given to murmuration backup --follow, and wait until that reports a restorable time.");
+        }
+        this.scratch = scratch;
+        this.lines = lines;
+        this.progress = new TimedProgress(lines);
+        this.archive = Archive.read(directory, progress);
+    }
+
+    /**
+     * Repeats work without each damaged file that it meets, because another base or an earlier time may not need it.
+     */
+    <T> T avoidingDamage(Failures.Work<T> work) throws IOException {
+        while (true) {
+            try {
+                return work.run();
+            } catch (DamagedFile damaged) {
+                if (!archive.exclude(damaged)) {
+                    throw damaged;
+                }
+                lines.accept(damaged.getMessage() + " Starting again without it.");
+            }
+        }
+    }
+
+    static Layout layoutOf(Timeline timeline) {
+        return timeline.isSharded()
+                ? new Layout(
+                        timeline.name(),
+                        timeline.logs().size(),
+                        timeline.replicationFactor(),
+                        Partitions.ofGroup(timeline.logs().get(0).group()))
+                : Layout.ofGroup(timeline.name());
+    }
+
+    Application standIn() {
+        if (standIn == null) {
+            standIn = Application.start(StandIn.machine(), ArchiveReader.class.getClassLoader());
+        }
+        return standIn;
+    }
+
+    LogReplay replay(Interval interval, Interval.Base base, int log) throws IOException {
+        Layout layout = layoutOf(interval.timeline());
+        StateMachine<?> machine =
+                layout.isSharded() ? standIn().groups(layout).get(log).machine() : StandIn.machine();
+        StandIn codec = new StandIn(machine, layout.isSharded() ? standIn().codecOf(layout) : null);
+        progress.accept("Loading " + base.file(log) + " ...");
+        return new LogReplay(
+                interval,
+                base,
+                log,
+                new LogReplay.Setup(machine, codec, MachineSettings.DEFAULT, scratch, LogReplay.CHANGES_BYTES));
+    }
+
+    /** Shows how far the reading of a log has come. */
+    void reached(String task, String group, Entry entry) {
+        if (progress.isDue()) {
+            progress.accept(String.format(
+                    Locale.ROOT,
+                    "%s %s: at index %,d, %s.",
+                    task,
+                    group,
+                    entry.index(),
+                    ArchiveTimes.format(entry.timeMillis())));
+        }
+    }
+
+    @Override
+    public void close() {
+        if (standIn != null) {
+            standIn.close();
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.murmuration.tool.data;
+
+import io.murmuration.BackupInfo;
+import io.murmuration.core.apply.schema.ReplicaSchema;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.data.archive.Cut;
+import io.murmuration.data.archive.DamagedFile;
+import io.murmuration.data.archive.LogReplay;
+import io.murmuration.data.archive.Timeline;
+import io.murmuration.machine.internal.IndexStates;
+import io.murmuration.sharding.backup.BackupManifest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+
+/** Writes the state at a cut of an archive as an ordinary backup, one group after the other. Not thread-safe. */
+final class CutBackup {
+    /**
+     * Where a log has stopped.
+     *
+     * @param timeMillis the timestamp of its last entry
+     * @param applied how many entries were applied to the base
+     */
+    record Stop(String group, long index, long timeMillis, long applied) {}
+
+    final List<Stop> stops = new ArrayList<>();
+    final Set<String> warnings = new LinkedHashSet<>();
+
+    private final ArchiveReader reader;
+    private final Cut cut;
+    private final Timeline timeline;
+    private final DeliveredEffects effects;
+
+    CutBackup(ArchiveReader reader, Cut cut, DeliveredEffects effects) {
+        this.reader = reader;
+        this.cut = cut;
+        this.timeline = cut.interval().timeline();
+        this.effects = effects;
+    }
+
+    /** Writes a file, or for a service a directory, which must not exist. */
+    void writeTo(Path out) throws IOException {
+        if (!timeline.isSharded()) {
+            var unused = write(0, out);
+            return;
+        }
+        // Members whose backups come from separate runs print different layouts, and do not start a shard together.
+        UUID id = UUID.randomUUID();
+        int shards = timeline.logs().size();
+        BackupInfo placement = cut.base().groups().get(shards);
+        LogReplay.check(cut.base(), shards);
+        List<BackupInfo> written = new ArrayList<>();
+        for (int shard = 0; shard < shards; shard++) {
+            written.add(write(
+                    shard,
+                    BackupManifest.file(out, id, timeline.logs().get(shard).group())));
+        }
+        // The map is not part of the cut, because a restore uses only its identity.
+        Files.copy(
+                cut.base().file(shards),
+                Staging.newFile(BackupManifest.file(out, id, placement.group())),
+                StandardCopyOption.REPLACE_EXISTING);
+        written.add(placement);
+        BackupManifest manifest = new BackupManifest(id, timeline.name(), timeline.replicationFactor(), written);
+        Files.writeString(out.resolve(BackupManifest.FILE), manifest.json().toPrettyString() + "\n");
+    }
+
+    private BackupInfo write(int log, Path file) throws IOException {
+        Timeline.Log group = timeline.logs().get(log);
+        long index = cut.indices().get(log);
+        try (LogReplay replay = reader.replay(cut.interval(), cut.base(), log)) {
+            long first = replay.state().applied().index();
+            long[] stamp = {replay.state().time().millis()};
+            replay.applyUntil(index, entry -> {
+                stamp[0] = entry.timeMillis();
+                reader.reached("Restoring", group.group(), entry);
+            });
+            EntryId applied = replay.state().applied();
+            stops.add(new Stop(group.group(), applied.index(), stamp[0], applied.index() - first));
+            noteUnbuiltIndices(Objects.requireNonNull(replay.state().schema()));
+            // The restore advances from here, so no index of the discarded log is used again.
+            EntryId last = new EntryId(Math.max(index, reader.archive.highestIndex(timeline, log)), applied.term());
+            BackupInfo info = NewBackupFile.write(
+                    Staging.newFile(file),
+                    group.group(),
+                    group.groupId(),
+                    last,
+                    cut.time(),
+                    out -> replay.writeSnapshot(last, out));
+            listEffects(replay, group.group());
+            return info;
+        }
+    }
+
+    private void noteUnbuiltIndices(ReplicaSchema schema) {
+        schema.stale(IndexStates.Stale.OUTDATED).stream()
+                .filter(schema.indices().maintained()::containsKey)
+                .forEach(id -> warnings.add("The index " + id + " was built after the base backup. The restored"
+                        + " service builds it again, and refuses its readers until then."));
+    }
+
+    private void listEffects(LogReplay replay, String group) throws IOException {
+        try {
+            effects.addAfterCut(replay, group, entry -> reader.reached("Listing the later effects of", group, entry));
+        } catch (DamagedFile damaged) {
+            warnings.add(damaged.getMessage() + " The backup does not need it, but the list of effects ends there.");
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package io.murmuration.tool.data;
+
+import io.murmuration.core.apply.Change;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.data.archive.Interval;
+import io.murmuration.data.archive.LogCursor;
+import io.murmuration.data.archive.LogReplay;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.StoredSchema;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the latest changes of one entity and its rows from an archive. It looks at what each command has written, so
+ * it also finds the commands of other entities that have called this one. Not thread-safe.
+ */
+final class EntityHistory {
+    private static final long BYTES_MAX = 32 << 20;
+
+    /**
+     * What to look for.
+     *
+     * @param kind null for every kind with this key
+     */
+    record Search(String key, @Nullable String kind, Instant from, Instant until, int limit) {}
+
+    /**
+     * One command's change.
+     *
+     * @param restoreUntil the latest time whose restore leaves it out
+     * @param trigger how the command has reached the log
+     */
+    record Item(
+            Interval interval,
+            String group,
+            long index,
+            long timeMillis,
+            Instant restoreUntil,
+            String trigger,
+            @Nullable String caller,
+            Encoded command,
+            List<Value> values) {
+        long bytes() {
+            return command.size()
+                    + values.stream()
+                            .mapToLong(each ->
+                                    each.value() == null ? 0 : each.value().size())
+                            .sum();
+        }
+    }
+
+    /** The new value of the entity, which has no table and row, or of one of its rows. A deletion has none. */
+    record Value(
+            String kind, String table, String row, @Nullable Encoded value) {}
+
+    final ArrayDeque<Item> items = new ArrayDeque<>();
+
+    /** How many earlier changes did not fit. */
+    long omitted;
+
+    private final ArchiveReader reader;
+    private final Search search;
+    private long bytes;
+
+    EntityHistory(ArchiveReader reader, Search search) {
+        this.reader = reader;
+        this.search = search;
+    }
+
+    void add(Interval interval) throws IOException {
+        Interval.Base base = interval.baseAt(search.from());
+        for (int log = 0; log < interval.timeline().logs().size(); log++) {
+            long last = lastMention(interval, base, log);
+            if (last > 0) {
+                replay(interval, base, log, last);
+            }
+        }
+    }
+
+    /**
+     * The last index in the time range whose result contains the key's bytes, or 0. That spares most shards a replay,
+     * however the service routes its keys.
+     */
+    private long lastMention(Interval interval, Interval.Base base, int log) throws IOException {
+        // The key of a row escapes the bytes 0 and 1.
+        String part = search.key().split("[\\x00\\x01]", -1)[0];
+        String wanted = new String(part.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        LogCursor cursor = interval.read(log, base.groups().get(log).index());
+        long last = 0;
+        for (List<Entry> entries = cursor.next(); !entries.isEmpty(); entries = cursor.next()) {
+            reader.reached("Searching", base.groups().get(log).group(), entries.get(0));
+            for (Entry entry : entries) {
+                if (entry.payload() instanceof Payload.Evaluated logged
+                        && isInRange(entry)
+                        && new String(logged.result(), StandardCharsets.ISO_8859_1).contains(wanted)) {
+                    last = entry.index();
+                }
+            }
+        }
+        return last;
+    }
+
+    private boolean isInRange(Entry entry) {
+        return entry.timeMillis() >= search.from().toEpochMilli()
+                && entry.timeMillis() <= search.until().toEpochMilli();
+    }
+
+    private void replay(Interval interval, Interval.Base base, int log, long last) throws IOException {
+        String group = base.groups().get(log).group();
+        try (LogReplay replay = reader.replay(interval, base, log)) {
+            Entry[] current = new Entry[1];
+            replay.state().onResult(change -> {
+                Entry entry = current[0];
+                List<Value> values = isInRange(entry) ? valuesIn(change, replay) : List.of();
+                if (!values.isEmpty()) {
+                    keep(new Item(
+                            interval,
+                            group,
+                            entry.index(),
+                            entry.timeMillis(),
+                            replay.timeBefore(entry),
+                            triggerOf(entry.payload().unevaluated()),
+                            change.meta().caller().orElse(null),
+                            change.command(),
+                            values));
+                }
+            });
+            replay.applyUntil(last, entry -> {
+                current[0] = entry;
+                reader.reached("Replaying", group, entry);
+            });
+        }
+    }
+
+    private List<Value> valuesIn(Change change, LogReplay replay) {
+        Map<List<String>, Value> values = new LinkedHashMap<>();
+        for (RowTable.Edit edit : change.valueEdits().toList()) {
+            List<String> names = CellKeys.namesOf(edit.key());
+            if (!names.get(1).equals(search.key())) {
+                continue;
+            }
+            String table = names.get(2);
+            String kind = table.isEmpty() ? names.get(0) : kindOf(table, replay);
+            byte[] value = Objects.requireNonNull(edit.value());
+            if (search.kind() == null || search.kind().equals(kind)) {
+                values.put(names, new Value(kind, table, names.get(3), value.length == 0 ? null : Row.entityOf(value)));
+            }
+        }
+        return List.copyOf(values.values());
+    }
+
+    private static String kindOf(String table, LogReplay replay) {
+        StoredSchema schema =
+                StoredSchema.read(Objects.requireNonNull(replay.state().table()));
+        StoredSchema.Part part = schema == null ? null : schema.relations().get(table);
+        return part == null ? "" : part.owner().replaceFirst("^/", "");
+    }
+
+    private static String triggerOf(Payload payload) {
+        if (payload instanceof Payload.Proposed) {
+            return "command";
+        } else if (payload instanceof Payload.EffectCompleted) {
+            return "effect";
+        }
+        return payload instanceof Payload.SchemaChanged ? "upgrade" : "timer";
+    }
+
+    private void keep(Item item) {
+        items.add(item);
+        bytes += item.bytes();
+        while (items.size() > search.limit() || (bytes > BYTES_MAX && items.size() > 1)) {
+            bytes -= items.remove().bytes();
+            omitted++;
+        }
+    }
+}
