@@ -230,7 +230,13 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *
          * @since 0.5.0
          */
-        DISK_FULL;
+        DISK_FULL,
+        /**
+         * Timers, effects or projections wait until an operator removes them from {@code murmuration.hold}.
+         *
+         * @since 0.5.0
+         */
+        HELD;
 
         /**
          * Returns whether a problem of this kind concerns the replicas and their log, so that a rolling restart should
@@ -241,8 +247,8 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *     {@link #PROJECTION_LAGGING}, {@link #MEMORY_FULL}, {@link #CPU_STARVED}, {@link #KEYS_FULL},
          *     {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING}, {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE},
          *     {@link #UPGRADE_PENDING}, {@link #UPGRADE_FAILED}, {@link #UNREADABLE_VALUES}, {@link #INDEX_INVALID},
-         *     {@link #INDEX_BLOCKED}, {@link #DISK_LOW}, {@link #DISK_FULL}, {@link #UNDECLARED_DATA} and
-         *     {@link #TIMERS_SET_ASIDE}
+         *     {@link #INDEX_BLOCKED}, {@link #DISK_LOW}, {@link #DISK_FULL}, {@link #HELD}, {@link #UNDECLARED_DATA}
+         *     and {@link #TIMERS_SET_ASIDE}
          * @since 0.2.0
          */
         public boolean affectsReplication() {
@@ -266,6 +272,7 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
                         UNDECLARED_DATA,
                         DISK_LOW,
                         DISK_FULL,
+                        HELD,
                         CPU_STARVED -> false;
                 default -> true;
             };

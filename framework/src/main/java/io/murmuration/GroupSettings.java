@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.murmuration.actor.RenamedKey;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.machine.internal.HeldWork;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -207,7 +208,9 @@ public record GroupSettings(
     public static GroupSettings from(Config config) {
         try {
             requireFrame(config);
-            return read(config);
+            GroupSettings settings = read(config);
+            HeldWork.parse(config.getAnyRef(HeldWork.KEY));
+            return settings;
         } catch (ConfigException unusable) {
             // Each key has a default. One that is set to null is reported by a subclass of Missing.
             if (unusable.getClass() == ConfigException.Missing.class) {

@@ -40,6 +40,9 @@ class GroupSettingsTest {
     @ParameterizedTest
     @CsvSource({
         "murmuration.command-bytes-max = 131073, command-bytes-max",
+        "murmuration.hold = [timer], murmuration.hold contains",
+        "murmuration.hold = on, murmuration.hold contains",
+        "murmuration.hold.timers = false, murmuration.hold contains",
         "murmuration.command-bytes-max = 0, command-bytes-max",
         "murmuration.command-bytes-max = 4 GiB, murmuration.command-bytes-max is 4294967296",
         "murmuration.tail-bytes-max = 9223372036854775807, murmuration.tail-bytes-max (9223372036854775807)",

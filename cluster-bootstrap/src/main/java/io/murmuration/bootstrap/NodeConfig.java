@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.RenamedKey;
+import io.murmuration.machine.internal.HeldWork;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -58,6 +59,7 @@ public final class NodeConfig {
             Map.entry("--addresses", ADDRESSES),
             Map.entry("--data-dir", "murmuration.data-dir"),
             Map.entry("--zone", "murmuration.sharding.zone"),
+            Map.entry("--hold", HeldWork.KEY),
             Map.entry("--advertise", ListenConfig.ADVERTISE),
             Map.entry("--bind", ListenConfig.BIND),
             Map.entry("--discovery", DiscoveryConfig.METHOD),
@@ -85,7 +87,8 @@ public final class NodeConfig {
      *     once}), {@code --advertise HOST[:PORT]}, {@code --bind HOST[:PORT]}, {@code --discovery METHOD},
      *     {@code --discovery-service NAME}, {@code --contact-points host:port,host:port}, {@code --tls-certificate
      *     PEM}, {@code --tls-key PEM}, {@code --tls-ca PEM}, {@code --read-only-ca PEM}, {@code --tokens-file FILE},
-     *     and {@code -Dkey=value} for any other key; later options override earlier ones
+     *     {@code --hold timers,effects,projections}, and {@code -Dkey=value} for any other key; later options override
+     *     earlier ones
      * @return the complete configuration
      * @throws NodeStartException if an option is unknown, or a value is missing or invalid; the message gives the
      *     remedy

@@ -248,7 +248,7 @@ final class NodeConfigTest {
             delimiter = '|',
             value = {
                 "--nodes n1|The option \"--nodes\" is unknown; the options are --addresses, --advertise, --bind,"
-                        + " --contact-points, --data-dir, --discovery, --discovery-service, --members, --node",
+                        + " --contact-points, --data-dir, --discovery, --discovery-service, --hold, --members, --node",
                 "--node|The option --node needs a value.",
                 "--node a/b|The node name \"a/b\" is invalid; use 1 to 64 letters",
                 "--members n1,|The node name \"\" is invalid",

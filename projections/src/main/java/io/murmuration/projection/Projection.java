@@ -9,6 +9,7 @@ import io.murmuration.actor.feed.Target;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedView;
 import io.murmuration.core.apply.feed.Projections;
+import io.murmuration.machine.internal.HeldWork;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -67,7 +68,16 @@ public final class Projection implements AutoCloseable {
                 name, feed, UUID.randomUUID().toString(), start, resets, targets, threads(name), TICK.toNanos(), LOG);
         this.name = name;
         this.admin = new ProjectionAdmin(feed.access(), TIMEOUT);
-        this.runners = IntStream.range(0, feed.shards())
+        boolean held = feed.access().holdsProjections();
+        if (held) {
+            LOG.info(
+                    "[{}/{} projection {}] does not run on this node ({} has projections)",
+                    feed.access().group(),
+                    feed.access().node(),
+                    name,
+                    HeldWork.KEY);
+        }
+        this.runners = IntStream.range(0, held ? 0 : feed.shards())
                 .mapToObj(shard -> new ProjectionRunner<>(spec, shard))
                 .toList();
         runners.forEach(ProjectionRunner::tick);
@@ -109,7 +119,8 @@ public final class Projection implements AutoCloseable {
                         .toList());
     }
 
-    private static ShardStatus statusOf(int shard, FeedView view) {
+    private ShardStatus statusOf(int shard, FeedView view) {
+        boolean held = admin.access().holdsProjections();
         return view.projections().stream()
                 .findFirst()
                 .map(lag -> new ShardStatus(
@@ -117,7 +128,7 @@ public final class Projection implements AutoCloseable {
                         lag.projection().node(),
                         lag.events(),
                         lag.projection().isLoading(),
-                        lag.failure()))
+                        lag.failure(held)))
                 .orElseGet(() -> new ShardStatus(shard, "", view.end(), true, ""));
     }
 

@@ -114,7 +114,7 @@ final class Documents {
         json.setAll(AdminJson.tree(
                 new ViewTiming(view.quiescent(), view.electionTimeout().toMillis(), System.currentTimeMillis())));
         if (view.feed() != null) {
-            json.set("feed", AdminJson.tree(Feeds.figures(null, view.feed())));
+            json.set("feed", AdminJson.tree(Feeds.figures(null, view.feed(), view.holdsProjections())));
         }
         json.putArray("terms").addAll(map(view.terms(), AdminJson::tree));
         ArrayNode hears = json.putArray("hears");

@@ -39,26 +39,27 @@ record Feeds(LocalNode node) {
         List<CompletionStage<FeedShard>> reads = IntStream.range(0, feed.shards())
                 .mapToObj(shard -> new ProjectionAdmin(feed, READ_TIMEOUT)
                         .view(shard, "")
-                        .<FeedShard>thenApply(view -> figures(shard, view))
+                        .<FeedShard>thenApply(view -> figures(shard, view, feed.holdsProjections()))
                         .exceptionally(failure -> new FeedError(
                                 shard, ApiException.unwrap(failure).getMessage())))
                 .toList();
         return ReplicaSurvey.all(reads).thenApply(shards -> new FeedList.Feed(feed.group(), shards));
     }
 
-    static FeedFigures figures(@Nullable Integer shard, FeedView feed) {
+    static FeedFigures figures(@Nullable Integer shard, FeedView feed, boolean held) {
         long events = feed.end() - feed.first();
-        List<ProjectionLag> lags = Documents.map(feed.projections(), Feeds::describe);
+        List<ProjectionLag> lags = Documents.map(feed.projections(), lag -> describe(lag, held));
         return new FeedFigures(
                 shard, feed.end(), events, feed.bytes(), feed.bytesMax(), feed.isCapped(), feed.ageMillis(), lags);
     }
 
-    private static ProjectionLag describe(FeedView.Lag lag) {
+    private static ProjectionLag describe(FeedView.Lag lag, boolean held) {
         String node =
                 lag.projection().node().isEmpty() ? null : lag.projection().node();
-        String failure = lag.failure().isEmpty() ? null : lag.failure();
+        String failure = lag.failure(held).isEmpty() ? null : lag.failure(held);
+        String state = held ? "held" : stateOf(lag);
         return new ProjectionLag(
-                lag.projection().name(), node, stateOf(lag), lag.events(), lag.millis(), lag.retentionUsed(), failure);
+                lag.projection().name(), node, state, lag.events(), lag.millis(), lag.retentionUsed(), failure);
     }
 
     private static String stateOf(FeedView.Lag lag) {

@@ -18,6 +18,7 @@ import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.internal.FromEntry;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.spi.Relayed;
 import java.time.Instant;
 import java.util.Map;
@@ -45,6 +46,7 @@ public final class EffectRunner {
     private final SentCommands sent;
     private final Executor executor;
     private final HandlerSlots.Share slots;
+    private final Set<HeldWork> held;
 
     /** The type for which the next attempt holds a slot. Relayed effects need none. Only the Machine accesses it. */
     private @Nullable String reserved;
@@ -82,11 +84,17 @@ public final class EffectRunner {
     }
 
     public EffectRunner(Group<?> group, Codec codec, int commandBytesMax, Executor executor) {
-        this(group, codec, commandBytesMax, executor, new HandlerSlots(HandlerSlots.DEFAULT_MAX));
+        this(group, codec, commandBytesMax, executor, new HandlerSlots(HandlerSlots.DEFAULT_MAX), Set.of());
     }
 
-    /** A runner that shares its slots with the node's other groups. */
-    public EffectRunner(Group<?> group, Codec codec, int commandBytesMax, Executor executor, HandlerSlots slots) {
+    /** A runner that shares its slots with the node's other groups, and follows the node's hold. */
+    public EffectRunner(
+            Group<?> group,
+            Codec codec,
+            int commandBytesMax,
+            Executor executor,
+            HandlerSlots slots,
+            Set<HeldWork> held) {
         this(
                 group,
                 codec,
@@ -95,15 +103,18 @@ public final class EffectRunner {
                         effect -> group.handlers().keySet().stream().anyMatch(type -> type.isInstance(effect)),
                         commandBytesMax),
                 executor,
-                slots);
+                slots,
+                held);
     }
 
     /** For a simulator, whose own handlers deliver the sent commands. */
     public EffectRunner(Group<?> group, Codec codec, SentCommands sent, Executor executor) {
-        this(group, codec, sent, executor, new HandlerSlots(HandlerSlots.DEFAULT_MAX));
+        this(group, codec, sent, executor, new HandlerSlots(HandlerSlots.DEFAULT_MAX), Set.of());
     }
 
-    private EffectRunner(Group<?> group, Codec codec, SentCommands sent, Executor executor, HandlerSlots slots) {
+    private EffectRunner(
+            Group<?> group, Codec codec, SentCommands sent, Executor executor, HandlerSlots slots, Set<HeldWork> held) {
+        this.held = group.machine().initial() instanceof HeldWork.Exempt ? Set.of() : held;
         this.slots = slots.join();
         this.group = group;
         this.codec = codec;
@@ -112,7 +123,7 @@ public final class EffectRunner {
     }
 
     DeliveryLimits limits() {
-        return limitsOf(group.delivery()).withSent(sent);
+        return limitsOf(group.delivery()).withSent(sent).holding(held);
     }
 
     static DeliveryLimits limitsOf(DeliverySettings settings) {

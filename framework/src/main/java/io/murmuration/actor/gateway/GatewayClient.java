@@ -43,6 +43,8 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
 
     private volatile Supplier<@Nullable CallObserver> observers = () -> null;
 
+    private volatile boolean holdsProjections;
+
     /** Creates a codec for a type of events; null if the client has all types of its group. */
     private final @Nullable Function<Class<?>, Codec> eventCodecs;
 
@@ -63,6 +65,16 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
 
     public void observeWith(Supplier<@Nullable CallObserver> current) {
         observers = current;
+    }
+
+    /** Called before the application gets this client. */
+    public void holdProjections() {
+        holdsProjections = true;
+    }
+
+    @Override
+    public boolean holdsProjections() {
+        return holdsProjections;
     }
 
     /** Returns null while calls are not observed. They then allocate nothing for it, not even a lambda. */

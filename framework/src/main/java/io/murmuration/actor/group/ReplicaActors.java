@@ -41,6 +41,7 @@ import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.SnapshotRpc.Held;
+import io.murmuration.machine.internal.HeldWork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -243,7 +244,8 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                 context.codec(),
                 context.settings().commandBytesMax(),
                 threads,
-                NodeHandlerSlots.of(context.actor().getSystem()));
+                NodeHandlerSlots.of(context.actor().getSystem()),
+                HeldWork.parse(context.actor().getSystem().settings().config().getAnyRef(HeldWork.KEY)));
     }
 
     /** An actor drops messages until it has the references, so each gets them before another can send to it. */

@@ -40,6 +40,7 @@ import io.murmuration.core.apply.ReplayOverride;
 import io.murmuration.core.apply.feed.FeedQuery;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.pekko.PekkoInternals;
 import io.murmuration.persistence.pekko.PekkoVersion;
 import java.lang.ref.WeakReference;
@@ -91,6 +92,7 @@ public final class NodeRuntime {
     private final Map<StateMachine<?>, WeakReference<Codec>> codecs = new WeakHashMap<>();
 
     private final ActorSystem<?> system;
+    private final Set<HeldWork> held;
     private final NodeMetrics metrics;
     private final CallObservers observers = new CallObservers();
     private final ActorRef<NodeActor.Message> actor;
@@ -103,6 +105,7 @@ public final class NodeRuntime {
         PekkoInternals.requireEssentials();
         PlaintextCheck.requireTlsIfConfigured(system.settings().config());
         this.system = system;
+        this.held = heldBy(system.settings().config());
         this.metrics = NodeMetrics.of(system);
         this.actor = system.systemActorOf(
                 NodeActor.create(failed::add), "murmuration", DispatcherSelector.fromConfig(NodeActor.DISPATCHER));
@@ -113,6 +116,19 @@ public final class NodeRuntime {
                     actor.tell(new NodeActor.StopAll(stopped));
                     return stopped.thenApply(nothing -> Done.getInstance());
                 });
+    }
+
+    /** {@link GroupSettings} explains a configuration that lacks the defaults. */
+    private static Set<HeldWork> heldBy(Config config) {
+        Set<HeldWork> held = config.hasPath(HeldWork.KEY) ? HeldWork.parse(config.getAnyRef(HeldWork.KEY)) : Set.of();
+        if (!held.isEmpty()) {
+            LOG.warn(
+                    "This node holds {}. A node without that setting does not. To release a kind, remove it from {}"
+                            + " and restart the nodes.",
+                    HeldWork.words(held),
+                    HeldWork.KEY);
+        }
+        return held;
     }
 
     /**
@@ -350,6 +366,9 @@ public final class NodeRuntime {
 
     private <C extends GatewayClient> C observed(C client) {
         client.observeWith(observers.of(client.group()));
+        if (held.contains(HeldWork.PROJECTIONS)) {
+            client.holdProjections();
+        }
         return client;
     }
 

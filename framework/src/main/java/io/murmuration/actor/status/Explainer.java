@@ -29,6 +29,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.snapshot.SnapshotsView;
+import io.murmuration.machine.internal.HeldWork;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -283,7 +284,9 @@ public final class Explainer {
         View election = replies.election();
         if (machine != null && machine.hasState()) {
             findings.addAll(ManagedExplainer.ofStoredValues(machine.managed().blocked()));
-            Stream.ofNullable(machine.feed()).map(FeedExplainer::findings).forEach(findings::addAll);
+            Stream.ofNullable(ManagedExplainer.ofHold(machine.managed())).forEach(findings::add);
+            boolean held = machine.managed().held().contains(HeldWork.PROJECTIONS);
+            Stream.ofNullable(machine.feed()).forEach(feed -> findings.addAll(FeedExplainer.findings(feed, held)));
         }
         TableView table = replies.table();
         if (table != null && !table.unreadable().isEmpty()) {

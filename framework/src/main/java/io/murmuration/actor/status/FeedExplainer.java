@@ -29,11 +29,11 @@ final class FeedExplainer {
                 feed.isCapped() ? " " + feed.capSentence() : "");
     }
 
-    static List<Finding> findings(FeedView feed) {
+    static List<Finding> findings(FeedView feed, boolean held) {
         List<Finding> findings = new ArrayList<>(0);
         for (FeedView.Lag lag : feed.projections()) {
             ProjectionRecord projection = lag.projection();
-            if (!lag.failure().isEmpty()) {
+            if (!lag.failure(held).isEmpty()) {
                 findings.add(new Finding(
                         Finding.Kind.PROJECTION_FAILING,
                         null,
@@ -46,11 +46,14 @@ final class FeedExplainer {
                         String.format(
                                 Locale.ROOT,
                                 "The projection %s is %,d events behind, which is %.0f %% of the feed's"
-                                        + " retention. Check that it runs and keeps up. %s If the projection was"
+                                        + " retention. %s %s If the projection was"
                                         + " retired, run \"murmuration projections forget\".",
                                 projection.name(),
                                 lag.events(),
                                 100 * lag.retentionUsed(),
+                                held
+                                        ? "It is held, so release it before its events are dropped."
+                                        : "Check that it runs and keeps up.",
                                 feed.isCapped()
                                         ? feed.capSentence()
                                         : "To keep more, raise the limits in publishing().")));

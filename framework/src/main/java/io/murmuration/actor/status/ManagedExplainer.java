@@ -5,16 +5,19 @@ import static io.murmuration.actor.status.FollowerExplainer.seconds;
 import io.murmuration.Finding;
 import io.murmuration.Finding.Kind;
 import io.murmuration.core.apply.leader.ManagedView;
+import io.murmuration.core.apply.leader.TimerHold;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.core.model.text.Remedy;
+import io.murmuration.machine.internal.HeldWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Explains why timers do not fire, effects are not delivered or idempotency keys are not kept, in a group that has a
@@ -58,6 +61,25 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         return findings;
     }
 
+    /** Says what this node holds, or returns null. */
+    static @Nullable Finding ofHold(ManagedView view) {
+        if (view.held().isEmpty()) {
+            return null;
+        }
+        return new Finding(
+                Kind.HELD,
+                null,
+                String.format(
+                        Locale.ROOT,
+                        "This node holds %s (%,d timers and %,d effects are pending). A node without that setting does"
+                                + " not. Review the work with \"murmuration timers\", \"effects\" and \"projections\"."
+                                + " To release a kind, remove it from %s and restart the nodes.",
+                        HeldWork.words(view.held()),
+                        view.timers(),
+                        view.effects(),
+                        HeldWork.KEY));
+    }
+
     List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
         LogView.Leading leading = log.leading();
@@ -72,7 +94,7 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         ManagedView.Failing failing = view.delivering().longest();
         if (failing != null) {
             findings.add(new Finding(Kind.EFFECT_FAILING, null, failing(failing)));
-        } else if (hasSettled() && isLong(view.waits().stuckMillis())) {
+        } else if (hasSettled() && isLong(view.waits().stuckMillis()) && !holds(HeldWork.EFFECTS)) {
             findings.add(new Finding(Kind.EFFECTS_DELAYED, null, delayed()));
         }
         String full = view.waits().backlogFull();
@@ -85,10 +107,25 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         // Only the leader's clock decides when a timer is due.
         if (leading != null && hasSettled() && isLong(view.overdueMillis())) {
             findings.add(new Finding(Kind.TIMERS_OVERDUE, null, overdue()));
-        } else if (!view.blocked().awaited().isEmpty()) {
+        } else if (!causes().isEmpty()) {
             findings.add(new Finding(Kind.TIMERS_OVERDUE, null, awaiting()));
         }
+        if (leading == null
+                && !holds(HeldWork.TIMERS)
+                && view.blocked().awaited().contains(TimerHold.QUEUE)) {
+            findings.add(new Finding(Kind.HELD, null, heldElsewhere()));
+        }
         return findings;
+    }
+
+    private boolean holds(HeldWork kind) {
+        return view.held().contains(kind);
+    }
+
+    private String heldElsewhere() {
+        return "A leader has held timers, but " + HeldWork.KEY + " does not name them on this node, which fires them"
+                + " if it becomes the leader. To keep them held, restart it with that setting. To release them, restart"
+                + " the other nodes without it.";
     }
 
     private boolean hasSettled() {
@@ -171,9 +208,16 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                         ? ". "
                         : String.format(
                                 Locale.ROOT, " (%,d parked). ", view.blocked().parked()))
-                + (log.leading() == null
-                        ? askLeader()
-                        : "Repair or speed up the handlers, or raise the limits in limitingEffects.");
+                + remedyOfFull();
+    }
+
+    private String remedyOfFull() {
+        if (holds(HeldWork.EFFECTS)) {
+            return "Effects are held, so discard some, or remove them from " + HeldWork.KEY + " and restart the nodes.";
+        }
+        return log.leading() == null
+                ? askLeader()
+                : "Repair or speed up the handlers, or raise the limits in limitingEffects.";
     }
 
     private String keysFull(ManagedView.KeyLimit limit) {
@@ -207,11 +251,15 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         return "Run explain on the leader, " + leader + ", which delivers them.";
     }
 
-    private String awaiting() {
-        String causes = view.blocked().awaited().stream()
+    private String causes() {
+        return view.blocked().awaited().stream()
+                .filter(queue -> !queue.equals(TimerHold.QUEUE))
                 .map(ManagedState.Parked::causeOf)
                 .collect(Collectors.joining(", and "));
-        return "Timers wait for " + Printable.of(causes, TEXT_CHARS_MAX) + ". They fire by themselves when that is"
+    }
+
+    private String awaiting() {
+        return "Timers wait for " + Printable.of(causes(), TEXT_CHARS_MAX) + ". They fire by themselves when that is"
                 + " available. The log of the leader, " + leader + ", has the details.";
     }
 

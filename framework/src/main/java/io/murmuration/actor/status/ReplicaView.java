@@ -2,12 +2,14 @@ package io.murmuration.actor.status;
 
 import io.murmuration.Explanation;
 import io.murmuration.Status;
+import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StatusReplies;
 import io.murmuration.actor.TableView;
 import io.murmuration.core.apply.feed.FeedView;
 import io.murmuration.core.election.Role;
 import io.murmuration.core.election.View;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.machine.internal.HeldWork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +33,8 @@ public record ReplicaView(
         List<TermRun> terms,
         List<Contact> hears,
         @Nullable TableView table,
-        @Nullable FeedView feed) {
+        @Nullable FeedView feed,
+        boolean holdsProjections) {
 
     /** Without a leader, a voter asks the others for their votes at least this often, in election timeouts. */
     private static final int CAMPAIGN_TIMEOUTS = 2;
@@ -57,6 +60,7 @@ public record ReplicaView(
                 .sorted()
                 .map(node -> contact(replies, status, node))
                 .toList();
+        StatusPart.OfMachine machine = replies.machine();
         return new ReplicaView(
                 status,
                 Explainer.explain(replies),
@@ -65,7 +69,8 @@ public record ReplicaView(
                 runs(replies.termStarts(), status.last()),
                 hears,
                 replies.table(),
-                replies.feed());
+                replies.feed(),
+                machine != null && machine.managed().held().contains(HeldWork.PROJECTIONS));
     }
 
     private static List<TermRun> runs(List<EntryId> starts, long last) {

@@ -26,6 +26,9 @@ public interface FeedAccess extends ClientDetails {
         return false;
     }
 
+    /** Whether this node must not run projections. */
+    boolean holdsProjections();
+
     /** Decodes the events, and the state if this client has its {@link #options}. */
     ValueCodec valuesOf(Class<?> events);
 

@@ -7,6 +7,7 @@ import io.murmuration.Finding;
 import io.murmuration.Finding.Kind;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.core.apply.leader.ManagedView;
+import io.murmuration.core.apply.leader.TimerHold;
 import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.log.LogView;
@@ -15,7 +16,9 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.text.Printable;
+import io.murmuration.machine.internal.HeldWork;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +39,7 @@ final class ManagedExplainerTest {
     private ManagedView.Failing failing;
     private ManagedView.Blocked blocked = ManagedView.Blocked.NONE;
     private ManagedView.KeyLimit keyLimit = ManagedView.KeyLimit.NONE;
+    private Set<HeldWork> held = Set.of();
 
     /** The Machine has two timers, and three effects of which the oldest was emitted an hour ago. */
     private Explanation explained() {
@@ -60,7 +64,8 @@ final class ManagedExplainerTest {
                 true,
                 waits,
                 blocked,
-                keyLimit);
+                keyLimit,
+                held);
         LogView log = situation.replies().log();
         LogView changed = new LogView(
                 log.last(),
@@ -102,6 +107,28 @@ final class ManagedExplainerTest {
                 "t", 0, 0, new Encoded(1, "Credit", new byte[0]), new ManagedState.SetAside("a bug"));
         blocked = new ManagedView.Blocked(0, 9, first, UnreadableValues.Counts.NONE, List.of(), 1_200);
         assertThat(only(Kind.TIMERS_SET_ASIDE)).contains("a bug", "timers retry --all", "1,200 dropped");
+    }
+
+    @Test
+    void namesAHoldAndItsRemedyInPlaceOfLateWork() {
+        held = Set.of(HeldWork.EFFECTS, HeldWork.TIMERS);
+        stuckMillis = HOUR;
+        blocked = new ManagedView.Blocked(2, 0, null, UnreadableValues.Counts.NONE, List.of(TimerHold.QUEUE), 0);
+
+        assertThat(only(Kind.HELD)).contains("holds timers, effects", "remove it from murmuration.hold");
+        assertThat(explained().replicatesWell()).isTrue();
+
+        full = "20 effects await delivery.";
+        assertThat(explained().describe()).contains("Effects are held").doesNotContain("Repair");
+    }
+
+    @Test
+    void aFollowerWithoutTheHoldOfItsLeaderSaysSo() {
+        blocked = new ManagedView.Blocked(2, 0, null, UnreadableValues.Counts.NONE, List.of(TimerHold.QUEUE), 0);
+        assertThat(explained().findings()).isEmpty();
+
+        situation = Situation.following();
+        assertThat(only(Kind.HELD)).contains("does not name them on this node");
     }
 
     @Test

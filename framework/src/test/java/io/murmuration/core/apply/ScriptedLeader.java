@@ -12,8 +12,10 @@ import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.internal.HeldWork;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Leads a {@link Scripted} group: each entry passes a dry run and commits at once, and the test answers deliveries. */
@@ -23,6 +25,13 @@ final class ScriptedLeader implements LeaderPort {
     final Scripted group;
     final List<Attempt> running = new ArrayList<>();
     LeaderTasks tasks;
+
+    /** What the next leader holds. */
+    Set<HeldWork> held = Set.of();
+
+    /** Whether entries are logged as they were requested, as for a state that cannot be copied. */
+    boolean skipsDryRuns;
+
     private final List<Payload> appended = new ArrayList<>();
     private Supplier<DryRunCopy> copy;
     private DryRun.Result result;
@@ -39,7 +48,8 @@ final class ScriptedLeader implements LeaderPort {
         group.restart();
         running.clear();
         continues = false;
-        tasks = new LeaderTasks(group.machine, new DeliveryLimits(1_000 * MS, 100 * MS, 60_000 * MS, 4), this);
+        tasks = new LeaderTasks(
+                group.machine, new DeliveryLimits(1_000 * MS, 100 * MS, 60_000 * MS, 4).holding(held), this);
         tasks.leads(++group.term);
         group.apply(new Payload.NoOp());
         settle();
@@ -93,6 +103,9 @@ final class ScriptedLeader implements LeaderPort {
     }
 
     private List<Effect> commit(List<Payload> payloads) {
+        if (skipsDryRuns) {
+            return group.apply(payloads.toArray(Payload[]::new));
+        }
         List<Effect> effects = new ArrayList<>();
         for (int from = 0; from < payloads.size(); from += result.count()) {
             DryRun request = new DryRun(

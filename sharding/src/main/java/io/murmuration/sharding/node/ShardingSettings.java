@@ -1,6 +1,7 @@
 package io.murmuration.sharding.node;
 
 import com.typesafe.config.Config;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.sharding.placement.Rules;
 import io.murmuration.sharding.placement.Sizes;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.time.Duration;
  * @param rules what this node logs when it leads the placement group
  * @param bytes the budget of one command or page, which leaves room for an entry that exceeds it
  * @param repairs whether this node, as placement leader, refills the replicas of a lost disk by itself
+ * @param holdsProjections whether this node must not run projections
  */
 public record ShardingSettings(
         String node,
@@ -21,7 +23,8 @@ public record ShardingSettings(
         int bytes,
         Duration electionTimeout,
         Duration askTimeout,
-        boolean repairs) {
+        boolean repairs,
+        boolean holdsProjections) {
     private static final String PREFIX = "murmuration.sharding.";
     private static final int ZONE_LENGTH_MAX = 128;
     private static final int CONCURRENT_MAX = 1_000;
@@ -61,7 +64,8 @@ public record ShardingSettings(
                 bytes,
                 config.getDuration("murmuration.election-timeout"),
                 config.getDuration("murmuration.ask-timeout"),
-                !config.getString("murmuration.replace-lost").equals("manual"));
+                !config.getString("murmuration.replace-lost").equals("manual"),
+                HeldWork.parse(config.getAnyRef(HeldWork.KEY)).contains(HeldWork.PROJECTIONS));
     }
 
     /** How long a new process waits before it reports a replica as lost: as long as a group waits, 10 T. */

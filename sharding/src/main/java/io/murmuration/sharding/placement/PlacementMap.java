@@ -1,5 +1,6 @@
 package io.murmuration.sharding.placement;
 
+import io.murmuration.machine.internal.HeldWork;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -11,7 +12,8 @@ import org.pcollections.TreePMap;
  *
  * @param shards by number, with the placement group itself under {@link #PLACEMENT}
  */
-public record PlacementMap(Header header, TreePMap<String, NodeEntry> nodes, TreePMap<Integer, ShardEntry> shards) {
+public record PlacementMap(Header header, TreePMap<String, NodeEntry> nodes, TreePMap<Integer, ShardEntry> shards)
+        implements HeldWork.Exempt {
     /** The number that stands for the placement group, whose replicas move like those of a shard. */
     public static final int PLACEMENT = -1;
 

@@ -348,6 +348,11 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
     }
 
     @Override
+    public boolean holdsProjections() {
+        return context.settings().holdsProjections();
+    }
+
+    @Override
     public boolean leads(int shard) {
         Replica<?> replica = slots.get(shard).replica();
         return replica != null && replica.isLeader();

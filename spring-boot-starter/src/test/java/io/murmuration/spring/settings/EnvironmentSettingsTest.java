@@ -100,6 +100,15 @@ final class EnvironmentSettingsTest {
     }
 
     @Test
+    void aHoldComesFromTheFileOrFromAVariable() throws IOException {
+        assertThat(read(CLUSTER + "  hold: [timers, effects]").getStringList("murmuration.hold"))
+                .containsExactly("timers", "effects");
+
+        variables.put("MURMURATION_HOLD", "effects,projections");
+        assertThat(read(CLUSTER).getStringList("murmuration.hold")).containsExactly("effects", "projections");
+    }
+
+    @Test
     void variablesOverrideTheFileReplacingListsAndMergingMaps() throws IOException {
         variables.putAll(Map.of(
                 "MURMURATION_MEMBERS_0", "n3",

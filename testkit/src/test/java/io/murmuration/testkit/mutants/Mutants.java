@@ -79,6 +79,7 @@ final class Mutants {
         all.addAll(PendingWorkMutants.redeployment());
         all.addAll(PendingWorkMutants.failedFolds());
         all.addAll(PendingWorkMutants.handlersAndOperators());
+        all.addAll(HoldMutants.all());
         all.addAll(PlacementMutants.moving());
         all.addAll(PlacementMutants.secondProcess());
         all.addAll(ShardMutants.histories());

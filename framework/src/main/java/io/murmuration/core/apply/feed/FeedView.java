@@ -39,6 +39,11 @@ public record FeedView(
                     ? "No node runs it. Start it, or if it was retired, run \"murmuration projections forget\"."
                     : projection.failure();
         }
+
+        /** The same on a node that may hold projections, where it is no failure that none runs. */
+        public String failure(boolean held) {
+            return held ? projection.failure() : failure();
+        }
     }
 
     public boolean isCapped() {

@@ -31,7 +31,9 @@ final class CauseProbes {
     }
 
     void add(String queue) {
-        probes.putIfAbsent(queue, new Probe(state.time().elapsedMillis() + INTERVAL_MILLIS, 1));
+        if (!queue.equals(TimerHold.QUEUE)) {
+            probes.putIfAbsent(queue, new Probe(state.time().elapsedMillis() + INTERVAL_MILLIS, 1));
+        }
     }
 
     boolean isEmpty() {

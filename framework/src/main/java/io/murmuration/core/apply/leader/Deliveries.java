@@ -14,6 +14,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.spi.Relayed;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -202,10 +203,23 @@ final class Deliveries {
     }
 
     private void track(String queue, ManagedState.Effect first, boolean scanned) {
+        if (isHeld(first)) {
+            return;
+        }
         Head head = new Head(first, queue, receiverOf(first));
         if (window.admits(head.destination(), scanned)) {
             heads.put(queue, head);
             enqueue(head);
+        }
+    }
+
+    /** A held effect is never tracked, so it takes no memory and has no attempt. Sent commands are not held. */
+    private boolean isHeld(ManagedState.Effect effect) {
+        try {
+            return limits.held().contains(HeldWork.EFFECTS)
+                    && !limits.sent().includes(effect.value(), state.blueprint().codec());
+        } catch (RuntimeException undecodable) {
+            return true;
         }
     }
 

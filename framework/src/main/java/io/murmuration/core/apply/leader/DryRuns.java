@@ -268,7 +268,8 @@ final class DryRuns {
                 && (count == 0 || !committed.evaluator().monitor().isTurnOver())
                 && (count == 0 || !speculative.needsFreshCopy())
                 && (count == 0 || hasRoom())) {
-            Entry entry = next.entries().get(count++);
+            Entry queued = next.entries().get(count++);
+            Entry entry = TimerHold.exempting(queued, speculative.state);
             SpeculativeState.Decision decision;
             try {
                 if (entry.payload() instanceof Payload.SchemaChanged asked) {
@@ -286,6 +287,9 @@ final class DryRuns {
                 postponedMillis = entry.timeMillis();
                 dropIfModified(speculative);
                 return count == 1 ? postponed.result : next.result(count - 1, replaced);
+            }
+            if (queued.payload() instanceof Payload.Held) {
+                replaced.put(entry.index(), entry.payload());
             }
             Payload evaluated = speculative.takeEvaluated(entry.payload());
             if (evaluated != null) {

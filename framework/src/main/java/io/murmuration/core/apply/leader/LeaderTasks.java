@@ -18,6 +18,7 @@ import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.internal.HeldWork;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -44,6 +45,7 @@ public final class LeaderTasks {
     private final KeyRetention retention;
     private final KeyPressure pressure;
     private final LeaderPort port;
+    private final boolean holdsTimers;
     private final WithheldEntities withheld = new WithheldEntities();
     private final DryRuns dryRuns;
     private final Deliveries deliveries;
@@ -79,6 +81,7 @@ public final class LeaderTasks {
         this.retention = new KeyRetention(machine.blueprint(), state, port);
         this.pressure = new KeyPressure(state, options);
         this.port = port;
+        this.holdsTimers = limits.held().contains(HeldWork.TIMERS);
         this.deliveries = new Deliveries(machine.blueprint(), state, limits, port);
         this.relations = state.schema() == null ? null : new RelationSupport(state, state.schema(), port);
         this.dryRuns = new DryRuns(
@@ -276,7 +279,7 @@ public final class LeaderTasks {
                 && state.applied().term() == term
                 && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE) {
             ticks = new TickSchedule(state);
-            resumes = new ResumeSchedule(state, options.backlog());
+            resumes = new ResumeSchedule(state, options.backlog(), holdsTimers);
             planner = reports == null
                     ? null
                     : new SchemaPlanner(state, Objects.requireNonNull(state.schema()), reports, room, port);
@@ -289,12 +292,25 @@ public final class LeaderTasks {
             }
             unsent.addAll(pressure.step(now));
             logRetention(now);
-            unsent.addAll(resumes.step());
-            unsent.addAll(Collections.nCopies(ticks.step(now, millis, resumes.needsTime()), TICK));
+            fireTimers(ticks, resumes, now, millis);
             deliveries.step(now);
             send(now);
         }
         observer.step(ticks != null, dryRuns.isCopying(), deliveries.view(), now);
+    }
+
+    private void fireTimers(TickSchedule ticks, ResumeSchedule resumes, long now, long millis) {
+        if (holdsTimers && !state.rules().holdsTimers()) {
+            return; // This level cannot park a timer, and the framework has none of its own at it.
+        }
+        int first = unsent.size();
+        unsent.addAll(resumes.step());
+        if (!resumes.isReleasing()) {
+            unsent.addAll(Collections.nCopies(ticks.step(now, millis, resumes.needsTime()), TICK));
+        }
+        if (holdsTimers) {
+            unsent.subList(first, unsent.size()).replaceAll(TimerHold::parking);
+        }
     }
 
     /** Requests one change at a time. A machine that refuses keys gets a lower limit only once its keys fit. */

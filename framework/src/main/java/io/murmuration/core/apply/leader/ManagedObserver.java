@@ -7,6 +7,8 @@ import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.internal.HeldWork;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,7 @@ final class ManagedObserver {
 
     private final AppliedState<?> state;
     private final MachineOptions options;
+    private final Set<HeldWork> held;
     /** One attempt may take the whole timeout and still succeed. */
     private final long stuckAfterMillis;
 
@@ -45,6 +48,7 @@ final class ManagedObserver {
     ManagedObserver(AppliedState<?> state, MachineOptions options, DeliveryLimits limits) {
         this.state = state;
         this.options = options;
+        this.held = limits.held();
         this.stuckAfterMillis = 2 * (limits.timeoutNanos() / 1_000_000);
     }
 
@@ -138,7 +142,8 @@ final class ManagedObserver {
                         unreadable.in(state),
                         tables.timers.awaitingQueues(),
                         state.counts().dropped()),
-                keyLimit(keyMillis, wantedKeyBytes));
+                keyLimit(keyMillis, wantedKeyBytes),
+                held);
     }
 
     /** The room of a key that has expired is free, even if its rows are not deleted yet. */

@@ -1,7 +1,9 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.internal.HeldWork;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param rejectsOnException whether it rejects a command whose fold throws
  * @param waits what has made no progress
  * @param blocked what waits for the backlog or for an operator
+ * @param held what this node does not start
  */
 public record ManagedView(
         int version,
@@ -41,7 +44,8 @@ public record ManagedView(
         boolean rejectsOnException,
         Waits waits,
         Blocked blocked,
-        KeyLimit keyLimit) {
+        KeyLimit keyLimit,
+        Set<HeldWork> held) {
 
     /** The view of a Machine that has applied nothing. */
     public static final ManagedView EMPTY = new ManagedView(
@@ -63,7 +67,8 @@ public record ManagedView(
             false,
             Waits.NONE,
             Blocked.NONE,
-            KeyLimit.NONE);
+            KeyLimit.NONE,
+            Set.of());
 
     /**
      * The limit of idempotency keys.

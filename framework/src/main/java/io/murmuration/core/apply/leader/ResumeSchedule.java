@@ -26,6 +26,7 @@ final class ResumeSchedule {
     private final AppliedState<?> state;
     private final ManagedTables tables;
     private final MachineOptions.Backlog limit;
+    private final boolean holds;
 
     /** Unless a scan is pending, includes every effect key that has parked timers and is below its own limit. */
     private final Set<String> queues = new LinkedHashSet<>();
@@ -46,10 +47,11 @@ final class ResumeSchedule {
     private long unusedBefore;
 
     /** Starts once the leader's first entry is applied, so that all later entries are its own. */
-    ResumeSchedule(AppliedState<?> state, MachineOptions.Backlog limit) {
+    ResumeSchedule(AppliedState<?> state, MachineOptions.Backlog limit, boolean holds) {
         this.state = state;
         this.tables = state.managed();
         this.limit = limit;
+        this.holds = holds;
         this.probes = new CauseProbes(state);
         tables.mayResume = this::add;
     }
@@ -97,6 +99,24 @@ final class ResumeSchedule {
             }
             wave = 0;
         }
+        List<Payload> entries = isReleasing() ? released() : forOtherCauses();
+        wave = entries.size();
+        appliedBefore = state.counts().resumes();
+        unusedBefore = state.counts().unusedResumes();
+        return entries;
+    }
+
+    /** Whether timers remain that an earlier leader has held. No other timer may overtake them. */
+    boolean isReleasing() {
+        return !holds && tables.timers.countIn(TimerHold.QUEUE) > 0;
+    }
+
+    private List<Payload> released() {
+        int count = Math.min(tables.timers.countIn(TimerHold.QUEUE), WAVE_MAX);
+        return Collections.nCopies(count, new Payload.Resume(TimerHold.QUEUE));
+    }
+
+    private List<Payload> forOtherCauses() {
         List<Payload> probe = probes.nextWave();
         List<Payload> entries = probe.isEmpty() || probed != null ? forBacklog() : List.of();
         probed = null;
@@ -104,9 +124,6 @@ final class ResumeSchedule {
             entries = probe;
             probed = ((Payload.Resume) probe.get(0)).queue();
         }
-        wave = entries.size();
-        appliedBefore = state.counts().resumes();
-        unusedBefore = state.counts().unusedResumes();
         return entries;
     }
 

@@ -247,7 +247,8 @@ public final class ServiceSimulation {
                 pageBytes,
                 timeout,
                 timeout.multipliedBy(10),
-                repairs);
+                repairs,
+                false);
     }
 
     TableProfile tables() {

@@ -32,11 +32,13 @@ import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.testkit.sim.disk.SimDisk;
 import io.murmuration.testkit.sim.model.SimCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -61,6 +63,9 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
 
     /** Returns why an effect's attempt fails, or null. */
     Function<Object, Throwable> handler = effect -> null;
+
+    /** What the next start holds. */
+    Set<HeldWork> held = Set.of();
 
     Machine<?> machine;
     LeaderTasks tasks;
@@ -112,7 +117,8 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
         appended.clear();
         attempts.clear();
         machine = Machine.restored(new Blueprint<>("test", SELF, folds, codec, MachineSettings.DEFAULT), image);
-        tasks = new LeaderTasks(machine, new DeliveryLimits(1_000 * MILLI, 10 * MILLI, 1_000 * MILLI, 8), this);
+        tasks = new LeaderTasks(
+                machine, new DeliveryLimits(1_000 * MILLI, 10 * MILLI, 1_000 * MILLI, 8).holding(held), this);
         tasks.leads(term);
         commit(new Payload.NoOp());
         pass(1);

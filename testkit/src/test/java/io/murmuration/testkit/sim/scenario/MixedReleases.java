@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.Group;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.EffectRunner;
+import io.murmuration.actor.driver.HandlerSlots;
 import io.murmuration.actor.driver.ReplayMismatches;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.Codec;
@@ -16,6 +17,7 @@ import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.spi.StateWrapper;
 import io.murmuration.testkit.sim.check.QuiescenceChecker;
 import io.murmuration.testkit.sim.check.RaftChecker;
@@ -70,6 +72,9 @@ final class MixedReleases extends EngineGroup {
 
     /** Gives a release its handlers from its next start on, or is null. */
     Function<Release, Group<?>> handlers;
+
+    /** What a node with handlers holds from its next start on. */
+    Set<HeldWork> held = Set.of();
 
     final ReplayMismatches mismatches = new ReplayMismatches();
 
@@ -280,7 +285,9 @@ final class MixedReleases extends EngineGroup {
                         handlers.apply(deployed.get(node)),
                         codec(node),
                         1 << 16,
-                        job -> engine.later(node, ActorKind.MACHINE, FaultProfile.MILLI, "", job));
+                        job -> engine.later(node, ActorKind.MACHINE, FaultProfile.MILLI, "", job),
+                        new HandlerSlots(128),
+                        held);
     }
 
     @Override

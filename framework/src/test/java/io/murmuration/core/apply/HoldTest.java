@@ -1,0 +1,133 @@
+package io.murmuration.core.apply;
+
+import static io.murmuration.core.apply.Scripted.mail;
+import static io.murmuration.core.apply.Scripted.timer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.apply.leader.TickSchedule;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.request.SystemCommand.Kind;
+import io.murmuration.machine.Action;
+import io.murmuration.machine.internal.HeldWork;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A leader whose node holds timers or effects. One effect key can hold two effects. */
+final class HoldTest {
+    private final Scripted group = new Scripted(
+                    builder -> builder.limitingEffects(20, 1 << 20).rejectingOnException())
+            .atLevel(FeatureLevel.KEPT_WORK);
+    private final ScriptedLeader leader = new ScriptedLeader(group);
+
+    private void electHolding(HeldWork... work) {
+        leader.held = Set.of(work);
+        leader.elect();
+    }
+
+    private List<String> deliverAll() {
+        List<String> delivered = new ArrayList<>();
+        while (!leader.running.isEmpty()) {
+            delivered.add(leader.deliver());
+        }
+        return delivered;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noTimerFiresAndEachCostsOneEntryWhileLogTimePasses(boolean skipsDryRuns) {
+        leader.skipsDryRuns = skipsDryRuns;
+        electHolding(HeldWork.TIMERS);
+        leader.submit(group.proposed("set", timer("a", -5, "a"), timer("b", 10, "b"), timer("c", 900_000, "c")));
+        int before = group.log.size();
+
+        leader.after(600_010);
+
+        assertThat(group.machine.state()).containsExactly("set");
+        assertThat(group.log.size() - before).isEqualTo(1 + 600_000 / TickSchedule.IDLE_MILLIS);
+        assertThat(group.machine.time().elapsedMillis()).isGreaterThan(600_000);
+        assertThat(leader.view().overdueMillis()).isZero();
+    }
+
+    @Test
+    void aLevelThatCannotParkTimersHoldsThemWithoutEntries() {
+        Scripted old = new Scripted();
+        ScriptedLeader holding = new ScriptedLeader(old);
+        holding.held = Set.of(HeldWork.TIMERS);
+        holding.elect();
+        holding.submit(old.proposed("set", timer("a", 10, "a")));
+        int before = old.log.size();
+
+        holding.after(60_000);
+
+        assertThat(old.log).hasSize(before);
+        holding.held = Set.of();
+        holding.elect();
+        assertThat(old.machine.state()).containsExactly("set", "a");
+    }
+
+    @Test
+    void releasedTimersFireInOrderExceptThoseDiscardedOrCancelled() {
+        electHolding(HeldWork.TIMERS);
+        leader.submit(group.proposed(
+                "set",
+                timer("d", 40, "d"),
+                timer("c", 30, "c"),
+                timer("b", 20, "b"),
+                timer("a", 10, "a"),
+                timer("late", 100, "late")));
+        group.script.put("a", List.of(timer("again", 0, "again")));
+        leader.after(50);
+        assertThat(leader.intervene(Kind.DISCARD_TIMER, "b")).isEqualTo(Reply.Replied.VOID);
+        leader.submit(group.proposed("cancel", new Action.Cancel("c")));
+        group.millis += 100;
+
+        electHolding();
+
+        assertThat(group.machine.state()).containsExactly("set", "cancel", "a", "d", "late", "again");
+    }
+
+    @Test
+    void parkedAndRetriedTimersAreHeldToo() {
+        List<String> names = List.of("m0", "m1", "m2", "m3", "m4");
+        names.forEach(name -> group.script.put(name, List.of(mail("k", name))));
+        group.throwing.add("bad");
+        leader.submit(group.proposed(
+                "set", names.stream().map(name -> timer(name, 10, name)).toArray(Action[]::new)));
+        leader.submit(group.proposed("more", timer("bad", 10, "bad")));
+        leader.after(10);
+        group.throwing.clear();
+        electHolding(HeldWork.TIMERS);
+
+        assertThat(leader.intervene(Kind.RETRY_TIMER, "bad")).isEqualTo(Reply.Replied.VOID);
+        assertThat(deliverAll()).containsExactly("m0", "m1");
+        leader.after(60_000);
+        assertThat(group.machine.state()).containsExactly("set", "more", "m0", "m1");
+
+        electHolding();
+        assertThat(deliverAll()).containsExactly("m2", "m3", "m4");
+        assertThat(group.machine.state()).contains("bad");
+    }
+
+    @Test
+    void noEffectIsAttemptedAndAFullBacklogRefusesOnlyWhatEmits() {
+        leader.submit(group.proposed("before", mail("k", "first")));
+        electHolding(HeldWork.EFFECTS);
+        leader.submit(group.proposed("during", mail("k", "second"), timer("t", 10, "fires")));
+        String first = group.effect(0).id().toString();
+
+        leader.intervene(Kind.RETRY_EFFECT, first);
+        leader.after(60_000);
+        assertThat(leader.submit(group.proposed("full", mail("k", "third")))).isInstanceOf(Reply.Aborted.class);
+        assertThat(leader.intervene(Kind.DISCARD_EFFECT, first)).isEqualTo(Reply.Replied.VOID);
+
+        assertThat(leader.view().delivering().attempts()).isZero();
+        assertThat(group.machine.state()).containsExactly("before", "during", "fires");
+        electHolding();
+        assertThat(deliverAll()).containsExactly("second");
+    }
+}

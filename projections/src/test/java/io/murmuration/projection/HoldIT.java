@@ -1,0 +1,180 @@
+package io.murmuration.projection;
+
+import static io.murmuration.projection.Nodes.LONG;
+import static io.murmuration.projection.Nodes.join;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmuration.Feed;
+import io.murmuration.actor.feed.ClientFeed;
+import io.murmuration.actor.feed.Target;
+import io.murmuration.core.apply.feed.FeedOffset;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.Query;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.ShardedService;
+import io.murmuration.sharding.Sharding;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An operator holds, reviews, discards and releases the work of a sharded service. */
+@Timeout(300)
+@Tag("slow")
+@Tag("parallel")
+final class HoldIT {
+    sealed interface Change {
+        String key();
+    }
+
+    /** Schedules a timer, emits a mail and publishes an event, all under one name. */
+    record Order(String key, String name) implements Change, Command<Void> {}
+
+    record Send(String key, String to) implements Change, Command<Void> {}
+
+    record Note(String key, String text) implements Change, Command<Void> {}
+
+    record Show(String key) implements Query<String> {}
+
+    record Mail(String name) {}
+
+    record Ordered(String name) {}
+
+    private final List<String> mailed = new CopyOnWriteArrayList<>();
+    private final List<Events> targets = List.of(new Events(), new Events());
+    private final ShardedGroup<Entities<String>> definition = ShardedGroup.of(
+                    "shop",
+                    Entities.startingFrom("", Change.class, Change::key)
+                            .on(
+                                    Order.class,
+                                    (notes, order, meta) -> Applied.of(notes)
+                                            .schedule(order.name(), Duration.ZERO, new Note(order.key(), order.name()))
+                                            .emit("mail", new Mail(order.name()))
+                                            .publish(new Ordered(order.name())))
+                            .on(
+                                    Send.class,
+                                    (notes, send, meta) -> Applied.of(notes).emit("send", new Note(send.to(), "sent")))
+                            .on(Note.class, (notes, note, meta) -> Applied.of(notes + note.text() + ";"))
+                            .emitting(Mail.class)
+                            .emitting(Note.class)
+                            .publishing(Ordered.class, Orders.WEEK, 1 << 20)
+                            .answering(Show.class, Show::key, (notes, show) -> notes)
+                            .build(),
+                    ShardSettings.ofShards(2).withReplicationFactor(1))
+            .handling(Mail.class, (mail, delivery) -> {
+                mailed.add(mail.name() + " " + delivery.id());
+                return CompletableFuture.completedFuture(null);
+            });
+
+    @AutoClose
+    private Nodes nodes;
+
+    private ShardedService shop;
+
+    private static final class Events implements Target<Ordered> {
+        final List<String> names = new CopyOnWriteArrayList<>();
+        final AtomicInteger calls = new AtomicInteger();
+        final AtomicInteger resets = new AtomicInteger();
+        private String position = "";
+
+        @Override
+        public synchronized String open() {
+            calls.incrementAndGet();
+            return position;
+        }
+
+        @Override
+        public synchronized void write(String from, String to, boolean reset, List<Feed.Item<Ordered>> items) {
+            calls.incrementAndGet();
+            position = to;
+            if (reset) {
+                resets.incrementAndGet();
+                names.clear();
+            }
+            items.forEach(item -> names.add(((Feed.Event<Ordered>) item).value().name()));
+        }
+    }
+
+    private Projection start(String... options) {
+        shop = Sharding.get(nodes.start(1, "disk", options).system()).start(definition);
+        join(shop.ready());
+        return new Projection("report", ClientFeed.of(shop, Ordered.class), FeedOffset.START, true, targets::get);
+    }
+
+    private void awaitNotes(String key, String expected) {
+        join(shop.await(new Show(key), expected::equals, LONG));
+    }
+
+    private List<String> keysIn(int shard) {
+        return IntStream.range(0, 20)
+                .mapToObj(n -> "k" + n)
+                .filter(key -> definition.shardOf(key) == shard)
+                .toList();
+    }
+
+    private List<String> ids(String command) throws IOException {
+        return new ObjectMapper().readTree(nodes.admin(0, command + " --json")).findValuesAsText("id");
+    }
+
+    @Test
+    void workWaitsUntilItIsDiscardedOrReleased(@TempDir Path folder) throws IOException {
+        nodes = new Nodes(folder, 1);
+        String ann = keysIn(0).get(0);
+        String group = " --group " + definition.groupName(0);
+        String confirmed = group + " --confirm " + definition.groupName(0);
+        Events target = targets.get(0);
+        assertThatThrownBy(() -> start("--hold", "timers,efects")).hasMessageContaining("contains \"efects\"");
+
+        // The placement group is not held, or it could not create the shards.
+        Projection first = start("--hold", "timers,effects");
+        join(shop.ask(new Order(ann, "old"), LONG));
+        await().atMost(LONG).until(() -> join(first.status()).stream().allMatch(Projection.ShardStatus::isCurrent));
+
+        start("-Dmurmuration.hold=[timers,effects,projections]");
+        int calls = target.calls.get();
+        int resets = target.resets.get();
+        join(shop.ask(new Order(ann, "new"), LONG));
+        for (String to : List.of(keysIn(0).get(1), keysIn(1).get(0))) {
+            join(shop.ask(new Send(ann, to), LONG));
+            awaitNotes(to, "sent;");
+        }
+        await().atMost(LONG).until(() -> ids("effects" + group).size() == 2);
+        List<String> effects = ids("effects" + group);
+        assertThat(ids("timers" + group)).containsExactly(ann + "/old", ann + "/new");
+        assertThat(nodes.admin(0, "timers --service shop")).contains("waits for the end of murmuration.hold");
+        assertThat(nodes.admin(0, "projections")).contains("held");
+        assertThat(nodes.admin(1, "explain" + group)).contains("holds timers, effects, projections");
+        nodes.get(1, "/ready");
+        nodes.admin(0, "status");
+        nodes.admin(0, "timers discard " + ann + "/old" + confirmed);
+        nodes.admin(0, "effects discard " + effects.get(0) + confirmed);
+        nodes.admin(0, "projections rebuild report --confirm shop");
+        assertThat(join(shop.query(new Show(ann), LONG))).isEmpty();
+
+        start("-Dmurmuration.hold.0=effects", "-Dmurmuration.hold.1=projections");
+        awaitNotes(ann, "new;");
+        assertThat(mailed).isEmpty();
+        assertThat(target.calls).hasValue(calls);
+
+        start();
+        await().atMost(LONG).until(() -> !mailed.isEmpty() && target.names.contains("new"));
+        assertThat(mailed).containsExactly("new " + effects.get(1));
+        assertThat(target.names).containsExactly("old", "new");
+        assertThat(target.resets).hasValue(resets + 1);
+    }
+}
