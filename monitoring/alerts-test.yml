@@ -494,6 +494,22 @@ tests:
               description: "Run murmuration timers on this node."
       - {alertname: MurmurationTimersSetAside, eval_time: 8m, exp_alerts: []}
 
+  - name: A hold is forgotten
+    interval: 1m
+    input_series:
+      - series: 'murmuration_replicas_with_finding{kind="held",node="n1",job="murmuration",instance="n1"}'
+        values: 2x40 0x10
+    alert_rule_test:
+      - {alertname: MurmurationWorkHeld, eval_time: 29m, exp_alerts: []}
+      - alertname: MurmurationWorkHeld
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: {job: murmuration, kind: held, severity: warning}
+            exp_annotations:
+              summary: "Nodes of murmuration have held timers, effects or projections for 30 minutes."
+              description: "After your review, remove murmuration.hold and restart the nodes."
+      - {alertname: MurmurationWorkHeld, eval_time: 45m, exp_alerts: []}
+
   - name: Processes exit
     interval: 15s
     input_series:

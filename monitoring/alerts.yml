@@ -383,6 +383,14 @@ groups:
           summary: "{{ $value }} groups on {{ $labels.instance }} have timers that wait for an operator."
           description: "Run murmuration timers on this node."
 
+      - alert: MurmurationWorkHeld
+        expr: max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="held"}[2m])) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Nodes of {{ $labels.job }} have held timers, effects or projections for 30 minutes."
+          description: "After your review, remove murmuration.hold and restart the nodes."
+
       - alert: MurmurationUpgradePending
         expr: |
           max_over_time(murmuration_replicas_with_finding{kind="upgrade_pending"}[2m]) > 0
