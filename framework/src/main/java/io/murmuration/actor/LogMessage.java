@@ -2,6 +2,7 @@ package io.murmuration.actor;
 
 import io.murmuration.core.apply.ResultTracker;
 import io.murmuration.core.client.HashCollector;
+import io.murmuration.core.log.ArchiveReads;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.FoundingRpc;
@@ -13,6 +14,7 @@ import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.StoreRecord;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +122,21 @@ public sealed interface LogMessage
 
     /** Current releases cannot apply the entries up to an index, so followers need a snapshot in their place. */
     record Obsolete(long index) implements Local {}
+
+    /** From an archiver, through the Gateway: see {@link ArchiveReads.Request}. */
+    record ReadForArchive(long after, int bytesMax, boolean large, CompletableFuture<ArchiveSlice> answer)
+            implements Local, GatewayMessage {
+        @Override
+        public String toString() {
+            return "ReadForArchive[" + after + "]";
+        }
+    }
+
+    /** Answers {@link ReadForArchive}. */
+    record ArchiveSlice(UUID groupId, ArchiveReads.Slice slice) {}
+
+    /** From an archiver, through the Gateway: keep the entries after an index. */
+    record PinForArchive(String timeline, long index, long intervalNanos) implements Local, GatewayMessage {}
 
     /** Answers {@link GatewayMessage.CompareStates}. */
     record Compared(long number, HashCollector.Result result) implements Local {}

@@ -166,7 +166,9 @@ public final class Purge {
         }
         all.put(
                 "backups",
-                "Backups, exports, the targets of projections and the disks of former members are not changed.");
+                "Backups, exports, the targets of projections and the disks of former members are not changed. Nor is"
+                        + " the archive of murmuration backup --follow, from which a restore can revive the data until"
+                        + " its retention has passed.");
         return all;
     }
 

@@ -47,6 +47,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
             "undrain",
             "operations",
             "backups",
+            "archive",
             "console",
             "nodes",
             "feeds",
@@ -68,6 +69,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
     private final ConsoleFiles files;
     private final Operations operations;
     private final Backups backups;
+    private final ArchiveRoutes archive;
     private final Duration waitMax;
 
     /** Creates the routes. Called by Pekko Management. */
@@ -83,6 +85,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
         this.files = ConsoleFiles.of(system);
         this.operations = new Operations(system);
         this.backups = new Backups(system, DOWNLOAD_STALL_TIMEOUT);
+        this.archive = new ArchiveRoutes(node);
         ServerSettings.Timeouts timeouts = ServerSettings.create(system).getTimeouts();
         this.waitMax = Stream.of(timeouts.requestTimeout(), timeouts.idleTimeout())
                 .filter(timeout -> timeout.isFinite() && timeout.toMillis() > 0)
@@ -154,6 +157,14 @@ public final class AdminRoutes implements ManagementRouteProvider {
             case "stores/*/purge" -> start(request, body -> new DataRoutes(node).purge(subject, body));
             case "operations/*" -> only(HttpMethods.GET, request, () -> operations.await(subject, waitOf(request)));
             case "backups/*" -> post(request, body -> CompletableFuture.completedStage(backups.download(subject)));
+            case "groups/*/log/position" -> follow(request, body -> archive.position(subject, body));
+            case "groups/*/log/entries" -> follow(request, body -> archive.entries(subject, body));
+            case "archive/*" -> {
+                if (!subject.equals("pin")) {
+                    throw Routing.unknown(request);
+                }
+                yield follow(request, archive::pin);
+            }
             case "drain" -> start(request, this::drain);
             case "undrain" -> post(request, body -> undrain(request, body));
             default -> {
@@ -196,6 +207,15 @@ public final class AdminRoutes implements ManagementRouteProvider {
     private CompletionStage<HttpResponse> start(HttpRequest request, Function<RequestBody, Operations.Work> work) {
         Duration wait = waitOf(request);
         return post(request, body -> operations.await(operations.start(() -> work.apply(body)), wait));
+    }
+
+    private CompletionStage<HttpResponse> follow(
+            HttpRequest request, Function<RequestBody, CompletionStage<HttpResponse>> handler) {
+        if (request.method().equals(HttpMethods.POST)
+                && !archive.logs(request.getAttribute(CALLER).orElseThrow())) {
+            return RequestBody.read(request, Materializer.matFromSystem(system)).thenCompose(handler);
+        }
+        return post(request, false, handler);
     }
 
     /** A key may be personal data, which no purge could remove from the log. */

@@ -11,7 +11,9 @@ import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -121,6 +123,31 @@ final class RequestBody {
             throw wrong(field, "an integer from 0 to " + max);
         }
         return value.intValue();
+    }
+
+    long index(String field) {
+        if (!isIndex(fields.path(field))) {
+            throw wrong(field, "an integer that is not negative");
+        }
+        return fields.path(field).longValue();
+    }
+
+    Map<String, Long> indices(String field) {
+        JsonNode value = fields.path(field);
+        Map<String, Long> indices = new HashMap<>();
+        value.fieldNames().forEachRemaining(name -> {
+            if (isIndex(value.path(name))) {
+                indices.put(name, value.path(name).longValue());
+            }
+        });
+        if (!value.isObject() || indices.size() != value.size()) {
+            throw wrong(field, "an object with a log index for each group");
+        }
+        return indices;
+    }
+
+    private static boolean isIndex(JsonNode value) {
+        return value.isIntegralNumber() && value.canConvertToLong() && value.longValue() >= 0;
     }
 
     Optional<String> optionalName(String field) {

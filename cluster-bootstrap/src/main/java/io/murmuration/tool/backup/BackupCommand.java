@@ -8,6 +8,7 @@ import io.murmuration.tool.cli.Output;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The {@code murmuration backup} command. */
@@ -20,14 +21,21 @@ public final class BackupCommand extends BackupTaker {
             names = "--out",
             required = true,
             paramLabel = "PATH",
-            description = "The file to write, or the directory for a sharded service. An existing backup is replaced"
-                    + " only by a complete, verified one.")
+            description = "The file to write, or the directory for a sharded service or --follow. An existing"
+                    + " backup is replaced only by a complete, verified one.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path out;
 
+    @Mixin
+    private final FollowOptions follow = new FollowOptions();
+
     @Override
     public Integer call() {
-        takeInto(out);
+        if (follow.follows()) {
+            new ContinuousBackup(this, follow, out).run();
+        } else {
+            takeInto(out);
+        }
         return ExitCodes.FINE;
     }
 

@@ -1,5 +1,6 @@
 package io.murmuration.tool.backup;
 
+import io.murmuration.data.archive.ArchivePaths;
 import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.CommandException;
 import java.io.Closeable;
@@ -41,6 +42,9 @@ public final class BackupDirectory implements Closeable {
         if (out.toString().equals("-") || (Files.exists(directory) && !Files.isDirectory(directory))) {
             throw CommandException.unusable("--out is \"" + out + "\", which is not a directory. The backup of the"
                     + " sharded service " + service + " has many files, so name a directory.");
+        } else if (!ArchivePaths.timelines(directory).isEmpty()) {
+            throw CommandException.unusable(
+                    directory + " holds an archive of murmuration backup --follow. Name another directory.");
         } else if (!Files.exists(directory)) {
             Path parent = Objects.requireNonNull(directory.getParent());
             if (!Files.isDirectory(parent)) {

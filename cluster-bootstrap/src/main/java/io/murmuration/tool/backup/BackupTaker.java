@@ -69,7 +69,7 @@ public abstract class BackupTaker extends RemoteCommand {
         }
         List<NodeClient> nodes = connection.open();
         try {
-            String chosen = service != null || group().isPresent() ? service : onlyService(nodes);
+            String chosen = chosenService(nodes);
             if (chosen != null) {
                 backUpService(nodes, chosen, out);
             } else {
@@ -80,6 +80,12 @@ public abstract class BackupTaker extends RemoteCommand {
             throw CommandException.unusable(
                     "The backup cannot be written to " + out + " (" + e + "). Check the directory and its disk.");
         }
+    }
+
+    /** The sharded service that the options name or imply, or null for a group. */
+    final @Nullable String chosenService(List<NodeClient> nodes) {
+        checkService(service);
+        return service != null || group().isPresent() ? service : onlyService(nodes);
     }
 
     /** Returns null if the first node that answers runs no sharded service. */
@@ -113,7 +119,7 @@ public abstract class BackupTaker extends RemoteCommand {
         }
     }
 
-    private static List<String> groupsOf(LocalService service) {
+    static List<String> groupsOf(LocalService service) {
         int shards = Math.min(service.shards(), ShardedGroup.SHARDS_MAX);
         Character separator = service.partitionedAt();
         return BackupManifest.groupNames(

@@ -171,7 +171,7 @@ final class ReplicaDownloads {
     }
 
     /** A replica that is removed or cut off meanwhile would wait for the whole timeout. One that encodes may stall. */
-    private static void requireLeader(Target replica) {
+    static void requireLeader(Target replica) {
         GroupStatus status =
                 replica.node().get("groups/" + replica.group(), GroupStatus.class, RemoteCommand.STATUS_TIMEOUT);
         ReplicaRole role = status.replicaRole();

@@ -9,6 +9,7 @@ import io.murmuration.bootstrap.admin.json.AdminJson;
 import io.murmuration.bootstrap.admin.json.NodeDocuments.ApiError;
 import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeName;
 import io.murmuration.codec.ValueJson;
+import io.murmuration.core.model.Blocks;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -116,6 +117,27 @@ public final class NodeClient {
 
     public ObjectNode post(String path, ObjectNode body, Duration timeout) {
         return exchange(postRequest(path, body), timeout);
+    }
+
+    /** Returns a binary response, without ever holding it twice. */
+    public Blocks postForBytes(String path, ObjectNode body, long bytesMax, Duration timeout) {
+        Blocks.Builder bytes = new Blocks.Builder(bytesMax);
+        // A longer response is cut off, which its reader notices.
+        BodyHandler<byte[]> handler = head -> head.statusCode() == 200
+                ? BodySubscribers.mapping(
+                        BodySubscribers.ofByteArrayConsumer(chunk -> chunk.ifPresent(part ->
+                                bytes.add(part, 0, (int) Math.min(part.length, bytesMax - bytes.size())))),
+                        done -> new byte[0])
+                : bounded();
+        CompletableFuture<HttpResponse<byte[]>> pending = http.sendAsync(postRequest(path, body), handler);
+        HttpResponse<byte[]> response = await(pending, timeout).orElseThrow(() -> {
+            pending.cancel(true);
+            return unreachable("no response within " + timeout.toMillis() + " ms");
+        });
+        if (response.statusCode() != 200) {
+            throw error(response.statusCode(), parse(response.body()));
+        }
+        return bytes.build();
     }
 
     /** Streams the response into an existing file, and reports the size of that file every second. */

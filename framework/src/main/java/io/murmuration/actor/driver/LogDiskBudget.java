@@ -75,7 +75,7 @@ public final class LogDiskBudget {
             return Math.max(1, parts.get() * writer.fraction() / 2);
         }
 
-        private long equalShare() {
+        long equalShare() {
             return Math.max(Math.min(SHARE_BYTES_MIN, bytesMax.getAsLong()), bytesMax.getAsLong() / parts.get());
         }
 

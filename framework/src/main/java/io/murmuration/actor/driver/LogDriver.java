@@ -9,6 +9,7 @@ import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.memory.MemoryUse;
+import io.murmuration.core.log.ArchiveReads;
 import io.murmuration.core.log.Effect;
 import io.murmuration.core.log.Moment;
 import io.murmuration.core.log.Port;
@@ -77,6 +78,7 @@ public final class LogDriver {
             host.toStore(step);
         }
         if (disk.adjust(core.retainedBytes(), now)) {
+            core.limitArchivePins(disk.equalShare());
             perform(core.shareDisk(disk.routineShare(), disk.limit(), now));
         }
         if (unsaved != null) {
@@ -245,6 +247,14 @@ public final class LogDriver {
             }
         } else if (message instanceof LogMessage.Obsolete m) {
             perform(core.obsolete(m.index(), now));
+        } else if (message instanceof LogMessage.ReadForArchive m) {
+            return core.readForArchive(new ArchiveReads.Request(
+                    m.after(),
+                    m.bytesMax(),
+                    m.large(),
+                    slice -> m.answer().complete(new LogMessage.ArchiveSlice(replica.id(), slice))));
+        } else if (message instanceof LogMessage.PinForArchive m) {
+            return core.pinForArchive(m.timeline(), m.index(), m.intervalNanos(), now);
         } else if (message instanceof LogMessage.ResultsSent) {
             perform(core.noteCommit(now));
             host.toGroup(new GroupMessage.CommitNoted());

@@ -220,6 +220,11 @@ final class LogRouter implements Port {
         host.toGroup(new GroupMessage.Deleted(effect.index()));
     }
 
+    @Override
+    public void archive(Effect.Archive effect) {
+        effect.reader().accept(effect.slice());
+    }
+
     private String name() {
         return "[" + replica.label() + " " + core.fence() + " " + (core.leading() ? "leader" : "follower") + "]";
     }

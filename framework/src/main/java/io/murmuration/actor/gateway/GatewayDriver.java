@@ -268,6 +268,8 @@ public final class GatewayDriver implements ClientDriver.Host {
             askMachine(ask, ask.answer());
         } else if (message instanceof MachineMessage.PermitDrops ask) {
             askMachine(ask, ask.answer());
+        } else if (message instanceof LogMessage.Local request) {
+            fromArchiver(request);
         } else if (message instanceof SnapshotsMessage.Waiter waiter) {
             onSnapshotWaiter(waiter);
         } else if (message instanceof GatewayMessage.CompareStates request) {
@@ -568,6 +570,14 @@ public final class GatewayDriver implements ClientDriver.Host {
             answer.completeExceptionally(new NotAppliedException.Closed(why));
         } else {
             host.toMachine(ask);
+        }
+    }
+
+    private void fromArchiver(LogMessage request) {
+        if (replicaUp) {
+            host.toLog(request);
+        } else if (request instanceof LogMessage.ReadForArchive read) {
+            read.answer().completeExceptionally(new NotAppliedException.Closed(why));
         }
     }
 

@@ -401,6 +401,11 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
         return answer.whenCompleteAsync((value, failure) -> timeout.cancel(false), submitter.callers());
     }
 
+    /** {@return what this replica offers to an archiver} */
+    public GatewayArchive archive() {
+        return new GatewayArchive(group, submitter, recorder());
+    }
+
     /** Sends a message to this replica's group actor. */
     public void tellGroup(GroupMessage message) {
         gateway.tell(new GatewayMessage.ToGroup(message));

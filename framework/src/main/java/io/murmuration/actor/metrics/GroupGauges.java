@@ -84,6 +84,9 @@ final class GroupGauges {
         // Also for omitted replicas. The next backup may go through another node, so a node's maximum would not do.
         sample.backupAgeMillis()
                 .ifPresent(age -> gauges.add(Metric.BACKUP_AGE_SECONDS, age / 1e3, "group", sample.group()));
+        sample.restorableMillis()
+                .ifPresent(time ->
+                        gauges.add(Metric.ARCHIVE_RESTORABLE_TIMESTAMP_SECONDS, time / 1e3, "group", sample.group()));
         sample.snapshotAgeMillis().ifPresent(age -> gauges.max(Metric.MAX_SNAPSHOT_AGE_SECONDS, age / 1e3));
         TableView table = sample.table();
         if (table != null) {

@@ -92,12 +92,20 @@ public final class GroupProbe {
                 findings,
                 replies,
                 recorder.snapshotAgeMillis(),
-                recorder.backupAgeMillis());
+                recorder.backupAgeMillis(),
+                recorder.restorableMillis());
     }
 
     private GroupSample withoutReply(ReplicaRole role, List<Finding.Kind> findings) {
         return new GroupSample(
-                group, client, role, findings, null, recorder.snapshotAgeMillis(), recorder.backupAgeMillis());
+                group,
+                client,
+                role,
+                findings,
+                null,
+                recorder.snapshotAgeMillis(),
+                recorder.backupAgeMillis(),
+                recorder.restorableMillis());
     }
 
     private void takeReply() {

@@ -29,6 +29,9 @@ public final class GroupRecorder {
     /** When the newest stored backup was taken, or 0. Any thread may raise it. */
     private final AtomicLong backupTakenMillis = new AtomicLong();
 
+    /** The newest time that an archiver has reported as restorable; 0 if it has none, and -1 without an archiver. */
+    private final AtomicLong restorableMillis = new AtomicLong(-1);
+
     private record StoredSnapshot(long index, long storedAtMillis) {}
 
     GroupRecorder(NodeRecorder node) {
@@ -166,6 +169,17 @@ public final class GroupRecorder {
     OptionalLong backupAgeMillis() {
         long taken = backupTakenMillis.get();
         return taken == 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(0, System.currentTimeMillis() - taken));
+    }
+
+    /** Takes an archiver's newest restorable time, or 0. One in the future would hide the archiver's death. */
+    public void archiveReaches(long millis) {
+        restorableMillis.accumulateAndGet(Math.min(millis, System.currentTimeMillis()), Math::max);
+    }
+
+    /** Empty unless an archiver has reported to this replica. */
+    OptionalLong restorableMillis() {
+        long millis = restorableMillis.get();
+        return millis < 0 ? OptionalLong.empty() : OptionalLong.of(millis);
     }
 
     /** The age of the newest snapshot, or empty if there is none. */

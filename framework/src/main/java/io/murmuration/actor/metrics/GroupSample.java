@@ -22,7 +22,8 @@ record GroupSample(
         List<Finding.Kind> findings,
         @Nullable StatusReplies replies,
         OptionalLong snapshotAgeMillis,
-        OptionalLong backupAgeMillis) {
+        OptionalLong backupAgeMillis,
+        OptionalLong restorableMillis) {
 
     @Nullable
     TableView table() {

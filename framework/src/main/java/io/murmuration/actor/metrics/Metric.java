@@ -62,6 +62,8 @@ enum Metric {
     SNAPSHOT_INDEX("The last index in the replica's newest snapshot, or 0."),
     SNAPSHOT_AGE_SECONDS("Time since the replica stored its newest snapshot."),
     BACKUP_AGE_SECONDS("Time since this replica took the newest backup that was reported as stored."),
+    ARCHIVE_RESTORABLE_TIMESTAMP_SECONDS(
+            "The newest time that `backup --follow` has reported as restorable, or 0 before its first base."),
     FOLLOWER_LAG_ENTRIES("Entries of the leader's log that the follower has not acknowledged."),
 
     // Gauges of a group that uses the feature

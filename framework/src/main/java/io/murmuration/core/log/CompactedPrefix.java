@@ -81,6 +81,11 @@ final class CompactedPrefix {
         obsolete = index;
     }
 
+    /** Whether the log still has entries that followers must not get. */
+    boolean holdsObsolete() {
+        return obsolete > state.tail().base().index();
+    }
+
     /** Forgets a local snapshot that can no longer be read. */
     void lost(SnapshotId id) {
         if (held != null && held.id().equals(id)) {
@@ -118,6 +123,7 @@ final class CompactedPrefix {
         long target = index <= tail.base().index()
                 ? tail.base().index()
                 : Math.min(pin, Math.max(floor, tail.indexBefore(index, tailBytes)));
+        target = state.archivePins().limit(target, now);
         if (target > tail.base().index()) {
             Base base = base(tail.id(target), state.membersAt(target));
             state.dropTo(target);

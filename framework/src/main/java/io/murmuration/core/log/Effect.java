@@ -16,6 +16,7 @@ import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.StoreRecord.EntriesAppended;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** An action that a {@link ReplicatedLog} asks its actor to perform. Effects must be performed in order. */
@@ -429,6 +430,19 @@ public sealed interface Effect {
         @Override
         public void to(Port port) {
             port.askLearner(this);
+        }
+    }
+
+    /** Answers an archiver. */
+    record Archive(Consumer<ArchiveReads.Slice> reader, ArchiveReads.Slice slice) implements Effect {
+        @Override
+        public void to(Port port) {
+            port.archive(this);
+        }
+
+        @Override
+        public String toString() {
+            return "Archive[" + slice.entries().size() + " entries after " + slice.previous() + "]";
         }
     }
 }

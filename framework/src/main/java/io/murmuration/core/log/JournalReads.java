@@ -19,7 +19,8 @@ final class JournalReads {
     /** The readers other than followers. */
     enum Local {
         MACHINE,
-        FORK_CHECK
+        FORK_CHECK,
+        ARCHIVE
     }
 
     private final LogState state;
@@ -118,6 +119,8 @@ final class JournalReads {
             reader.entries = entries;
             reader.bytes = Entry.size(entries);
             reader.failures = 0;
+        } else if (readers.remove(Local.ARCHIVE, reader)) {
+            state.archiveReads().readFailed(failure == null ? "the journal returned other entries or none" : failure);
         } else {
             failed(reader, failure == null ? "it returned other entries or none" : failure, now);
         }

@@ -39,6 +39,8 @@ final class LogState {
     private final LogLimits limits = new LogLimits(this);
     private final DiskPressure disk = new DiskPressure(this);
     private final JournalReads reads = new JournalReads(this);
+    private final ArchiveReads archiveReads = new ArchiveReads(this);
+    private final ArchivePins archivePins = new ArchivePins(this);
     private final LogMemoryPolicy memoryPolicy = new LogMemoryPolicy(this);
     private List<Effect> effects = new ArrayList<>();
     private long commit;
@@ -109,6 +111,14 @@ final class LogState {
 
     JournalReads reads() {
         return reads;
+    }
+
+    ArchiveReads archiveReads() {
+        return archiveReads;
+    }
+
+    ArchivePins archivePins() {
+        return archivePins;
     }
 
     LogMemoryPolicy memoryPolicy() {

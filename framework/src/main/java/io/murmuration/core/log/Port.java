@@ -76,4 +76,7 @@ public interface Port {
 
     /** Returns refused entries to the Machine. */
     default void notAppended(Effect.NotAppended effect) {}
+
+    /** Passes a slice of the log to its reader. */
+    default void archive(Effect.Archive effect) {}
 }

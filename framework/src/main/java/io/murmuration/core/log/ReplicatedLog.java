@@ -326,15 +326,37 @@ public final class ReplicatedLog {
 
     /** Drops the entries up to an index that a snapshot includes, without the usual tail for slow followers. */
     public List<Effect> dropTo(long index, long now) {
+        state.archivePins().hurry(index, now);
         state.prefix().trim(Math.min(index, pin(now)), 0, now);
         return state.takeEffects();
     }
 
     /** Keeps no tail for followers up to an index, as soon as a snapshot includes it. */
     public List<Effect> obsolete(long index, long now) {
+        state.archivePins().hurry(index, now);
         state.prefix().obsolete(index);
         state.prefix().trim(pin(now), now);
         return state.takeEffects();
+    }
+
+    /** Answers an archiver with {@link Effect.Archive}, at once or after a read of the journal. */
+    public List<Effect> readForArchive(ArchiveReads.Request request) {
+        state.archiveReads().add(request);
+        return state.takeEffects();
+    }
+
+    /** Keeps the entries after an index for an archiver, within the limits of {@link ArchivePins}. */
+    public List<Effect> pinForArchive(String timeline, long index, long intervalNanos, long now) {
+        state.archivePins().renew(timeline, index, intervalNanos, now);
+        if (index == Long.MAX_VALUE || state.prefix().holdsObsolete()) {
+            state.memoryPolicy().trim(pin(now), state.settings().tailBytesMax(), advancing(now), now);
+        }
+        return state.takeEffects();
+    }
+
+    /** Sets this log's equal share of the node's disk, which bounds what archivers can pin. */
+    public void limitArchivePins(long equalShare) {
+        state.archivePins().shareDisk(equalShare);
     }
 
     public boolean hasDroppedTo(long index) {
@@ -501,6 +523,9 @@ public final class ReplicatedLog {
         if (state.reads().resumes(now)) {
             resumeReaders(now);
         }
+        if (state.archivePins().expire(now)) {
+            state.memoryPolicy().trim(pin(now), state.settings().tailBytesMax(), advancing(now), now);
+        }
         if (Deadline.due(state.metadata().wakeAt(), now)) {
             state.metadata().flush(now);
         }
@@ -515,6 +540,7 @@ public final class ReplicatedLog {
         long at = Deadline.earlier(
                 state.durability().writeDeadline(), state.metadata().wakeAt());
         at = Deadline.earlier(at, state.reads().wakeAt());
+        at = Deadline.earlier(at, state.archivePins().wakeAt());
         at = Deadline.earlier(at, state.folded().wakeAt());
         at = Deadline.earlier(at, state.disk().wakeAt());
         at = Deadline.earlier(at, state.applyTurn().wakeAt());
@@ -619,6 +645,7 @@ public final class ReplicatedLog {
 
     private void resumeReaders(long now) {
         state.forks().compareEvicted();
+        state.archiveReads().resume();
         state.feedMachine();
         if (leader != null) {
             leader.entriesRead(now);

@@ -9,6 +9,7 @@ import io.murmuration.machine.internal.IndexProgress;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The responses of the routes below {@code groups/GROUP}. */
@@ -132,6 +133,8 @@ public interface GroupDocuments {
             Map<String, String> unanswered) {}
 
     record BackupTaken(String backup, String group, String groupId, long index, String taken, long bytes) {}
+
+    record LogPosition(String group, UUID groupId, long index, long term, long nonce, String readiness) {}
 
     record Transferred(String group, String leader) {}
 

@@ -1,0 +1,124 @@
+package io.murmuration.core.log;
+
+import io.murmuration.core.model.time.Deadline;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Keeps the entries that an archiver has not stored yet. A pin gives way before it could fill the disk or the heap, and
+ * the archiver then finds a gap. Pins are not stored, so a restarted replica has none. Not thread-safe.
+ */
+final class ArchivePins {
+    /** How long a pin lasts without being renewed. */
+    static final long LEASE_NANOS = 3_600_000_000_000L;
+
+    /** What a purge waits for an archiver, in addition to two of its intervals. */
+    static final long GRACE_NANOS = 10_000_000_000L;
+
+    /** A further pin replaces the one that was renewed longest ago. */
+    static final int PINS_MAX = 8;
+
+    private record Pin(long index, long renewedAt, long graceNanos) {}
+
+    private final LogState state;
+
+    /** By timeline, in the order of their renewal. */
+    private final Map<String, Pin> pins = new LinkedHashMap<>();
+
+    private long equalDiskShare = Long.MAX_VALUE;
+
+    /** The entries up to this index must go soon. */
+    private long unwanted;
+
+    private long unwantedSince;
+
+    ArchivePins(LogState state) {
+        this.state = state;
+    }
+
+    /** Sets what this log may hold without taking from the share of another. */
+    void shareDisk(long equalShare) {
+        equalDiskShare = equalShare;
+    }
+
+    /** Keeps the entries after an index. {@link Long#MAX_VALUE} releases the pin. */
+    void renew(String timeline, long index, long intervalNanos, long now) {
+        pins.remove(timeline);
+        if (index != Long.MAX_VALUE
+                && index >= state.tail().base().index()
+                && state.folded().logsResults()) {
+            if (pins.size() == PINS_MAX) {
+                pins.remove(pins.keySet().iterator().next());
+            }
+            pins.put(timeline, new Pin(index, now, GRACE_NANOS + 2 * intervalNanos));
+        }
+    }
+
+    /** Gives the archivers a short time to store the entries up to an index. */
+    void hurry(long index, long now) {
+        if (index > unwanted) {
+            boolean waiting = pins.values().stream().anyMatch(pin -> pin.index() < unwanted);
+            unwantedSince = waiting ? unwantedSince : now;
+            unwanted = index;
+        }
+    }
+
+    /** Lowers the index up to which the log is about to be dropped. What only a pin keeps leaves the heap. */
+    long limit(long target, long now) {
+        if (pins.isEmpty()) {
+            return target;
+        }
+        LogTail tail = state.tail();
+        expire(now);
+        if (lowest() < target) {
+            tail.evictTo(Math.min(target, state.durability().durable()));
+            // A part of what an archiver lacks would be of no use to it.
+            pins.values().removeIf(pin -> pin.index() < target && !isAffordable(pin.index()));
+        }
+        return Math.min(target, lowest());
+    }
+
+    private long lowest() {
+        return pins.values().stream().mapToLong(Pin::index).min().orElse(CompactedPrefix.NO_PIN);
+    }
+
+    private boolean isAffordable(long index) {
+        return index >= state.limits().floor() && state.tail().bytesAfter(index) <= retainableBytes(index);
+    }
+
+    /** The size that the entries after an index can reach before their pin gives way. */
+    long retainableBytes(long index) {
+        LogTail tail = state.tail();
+        long indexBytes = tail.indexBytesAfter(index);
+        // A larger index would lower the log's other limits.
+        double indexable = indexBytes == 0
+                ? Double.MAX_VALUE
+                : state.limits().heapBytes() / 4.0 / indexBytes * tail.bytesAfter(index);
+        return Math.min(Math.min(equalDiskShare, state.limits().retainableBytes(index)), (long) indexable);
+    }
+
+    /** Removes the pins that have ended, and returns whether there were any. */
+    boolean expire(long now) {
+        return !pins.isEmpty() && pins.values().removeIf(pin -> Deadline.due(endOf(pin), now));
+    }
+
+    private long endOf(Pin pin) {
+        if (pin.index() >= unwanted) {
+            return Deadline.after(pin.renewedAt(), LEASE_NANOS);
+        }
+        // A purge visits one shard after another, and must not wait for a dead archiver in each.
+        return Deadline.earlier(
+                Deadline.after(pin.renewedAt(), pin.graceNanos()), Deadline.after(unwantedSince, pin.graceNanos()));
+    }
+
+    /** On the hot path. */
+    long wakeAt() {
+        long at = Deadline.NEVER;
+        if (!pins.isEmpty()) {
+            for (Pin pin : pins.values()) {
+                at = Deadline.earlier(at, endOf(pin));
+            }
+        }
+        return at;
+    }
+}

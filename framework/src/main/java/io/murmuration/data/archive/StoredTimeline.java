@@ -1,0 +1,277 @@
+package io.murmuration.data.archive;
+
+import io.murmuration.BackupInfo;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an archiver must know of a timeline's files to continue and to prune it. A week has 60,000 segments, so it reads
+ * only the last ones and those near a base. Not thread-safe.
+ */
+final class StoredTimeline {
+    private static final Pattern BASE = Pattern.compile(ArchivePaths.BASE_PREFIX + "([0-9]{10})-[0-9a-f]{8}");
+
+    /** A base with the sequence number of the segment that names it, and the time from which it restores. */
+    record NamedBase(Segment.Base base, long sequence, Instant usableFrom) {}
+
+    private final Path path;
+
+    /** Oldest first, and without those that are known to be incomplete. */
+    private final List<NamedBase> bases = new ArrayList<>();
+
+    private final List<Path> unnamedBases = new ArrayList<>();
+    private @Nullable Segment last;
+    private long lastHash;
+    private Segment.@Nullable Checkpoint checkpoint;
+    private long firstSequence = 1;
+
+    /** A segment before this one is missing or damaged. */
+    private long unbrokenFrom = 1;
+
+    StoredTimeline(Path path) {
+        this.path = path;
+    }
+
+    /** The id of a base says where to look for the segment that names it. */
+    static String baseId(long firstSegment, int random) {
+        return String.format(Locale.ROOT, "%010d-%08x", firstSegment, random);
+    }
+
+    /** Changes nothing. */
+    static StoredTimeline read(Path path, Consumer<String> warnings) throws IOException {
+        StoredTimeline timeline = new StoredTimeline(path);
+        List<SegmentFile> files = ArchivePaths.segments(path);
+        timeline.firstSequence = files.isEmpty() ? 1 : files.get(0).sequence();
+        timeline.readEnd(files, warnings);
+        files = files.stream()
+                .filter(file -> file.sequence() < timeline.nextSequence())
+                .toList();
+        long expected = 0;
+        for (SegmentFile file : files) {
+            timeline.unbrokenFrom = file.sequence() > expected ? file.sequence() : timeline.unbrokenFrom;
+            expected = file.sequence() + 1;
+        }
+        for (Path base : timeline.baseDirectories()) {
+            timeline.findName(base, files);
+        }
+        return timeline;
+    }
+
+    private void readEnd(List<SegmentFile> files, Consumer<String> warnings) throws IOException {
+        for (int at = files.size() - 1; at >= 0 && checkpoint == null; at--) {
+            SegmentFile file = files.get(at);
+            try {
+                Segment segment = file.describe();
+                if (last == null) {
+                    verifyEntries(file, segment);
+                    last = segment;
+                    lastHash = file.hash();
+                }
+                checkpoint = segment.checkpoint();
+            } catch (DamagedFile damaged) {
+                warnings.accept(damaged.getMessage() + " Run murmuration check-backup to see what can be restored.");
+            }
+        }
+    }
+
+    private static void verifyEntries(SegmentFile file, Segment segment) throws IOException {
+        byte[] buffer = new byte[64 << 10];
+        for (Segment.Part part : segment.parts()) {
+            for (Segment.Chunk chunk : part.chunks()) {
+                CRC32C checksum = new CRC32C();
+                try (InputStream in = Files.newInputStream(file.path())) {
+                    long skipped = in.skip(chunk.offset());
+                    for (int at = 0; at < chunk.bytes() && skipped == chunk.offset(); at += buffer.length) {
+                        checksum.update(
+                                buffer, 0, in.readNBytes(buffer, 0, Math.min(buffer.length, chunk.bytes() - at)));
+                    }
+                }
+                if ((int) checksum.getValue() != chunk.checksum()) {
+                    throw new DamagedFile(file.path(), "is corrupt: the checksum of its entries does not match");
+                }
+            }
+        }
+    }
+
+    /** A base begins only after the previous one was named or given up, so the next name is its own or it has none. */
+    private void findName(Path directory, List<SegmentFile> files) throws IOException {
+        long first = firstSegmentOf(directory);
+        // A damaged or missing file may name it, and may yet be replaced from a copy of the archive.
+        boolean certain = first >= unbrokenFrom
+                && files.size() == ArchivePaths.segments(path).size();
+        for (SegmentFile file : files) {
+            try {
+                Segment segment = file.sequence() < first ? null : file.describe();
+                Segment.Base base = segment == null ? null : segment.base();
+                if (segment != null && base != null) {
+                    if (!ArchivePaths.base(path, base.id()).equals(directory)) {
+                        break;
+                    }
+                    NamedBase named = new NamedBase(
+                            base,
+                            segment.sequence(),
+                            Objects.requireNonNull(segment.checkpoint()).began());
+                    if (hasBackups(base)) {
+                        bases.add(named);
+                    }
+                    return;
+                }
+            } catch (DamagedFile damaged) {
+                certain = false;
+                unbrokenFrom = Math.max(unbrokenFrom, file.sequence() + 1);
+            }
+        }
+        if (certain) {
+            unnamedBases.add(directory);
+        }
+    }
+
+    private List<Path> baseDirectories() throws IOException {
+        return OwnerFiles.list(path).stream()
+                .filter(each -> BASE.matcher(each.getFileName().toString()).matches())
+                .toList();
+    }
+
+    private static long firstSegmentOf(Path base) {
+        Matcher name = BASE.matcher(base.getFileName().toString());
+        return name.matches() ? Long.parseLong(name.group(1)) : 0;
+    }
+
+    private boolean hasBackups(Segment.Base base) throws IOException {
+        for (BackupInfo info : base.groups()) {
+            Path file = ArchivePaths.backup(ArchivePaths.base(path, base.id()), info.group());
+            if (!Files.isRegularFile(file) || Files.size(file) != info.bytes()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Deletes unfinished files and bases, and the directory if that leaves it empty. */
+    void deleteLeftovers() throws IOException {
+        for (Path base : unnamedBases) {
+            OwnerFiles.deleteDirectory(base);
+        }
+        unnamedBases.clear();
+        for (Path file : OwnerFiles.list(path)) {
+            if (file.getFileName().toString().endsWith(SegmentWriter.PARTIAL)) {
+                Files.deleteIfExists(file);
+            }
+        }
+        if (OwnerFiles.list(path).isEmpty()) {
+            Files.delete(path);
+        }
+    }
+
+    Path path() {
+        return path;
+    }
+
+    String id() {
+        return path.getFileName().toString().substring(ArchivePaths.TIMELINE_PREFIX.length());
+    }
+
+    /** The newest intact segment. */
+    @Nullable
+    Segment last() {
+        return last;
+    }
+
+    long lastHash() {
+        return lastHash;
+    }
+
+    long nextSequence() {
+        return last == null ? 1 : last.sequence() + 1;
+    }
+
+    Segment.@Nullable Checkpoint lastCheckpoint() {
+        return checkpoint;
+    }
+
+    void added(Segment segment, SegmentFile file) {
+        last = segment;
+        lastHash = file.hash();
+        if (segment.checkpoint() != null) {
+            checkpoint = segment.checkpoint();
+            if (segment.base() != null) {
+                bases.add(new NamedBase(segment.base(), segment.sequence(), checkpoint.began()));
+            }
+        }
+    }
+
+    /** The base from which the newest checkpoint can be restored, or null. */
+    @Nullable
+    NamedBase currentBase() {
+        NamedBase newest = newestBaseAt(Instant.MAX);
+        return newest != null && newest.base().firstSegment() >= unbrokenFrom ? newest : null;
+    }
+
+    @Nullable
+    NamedBase newestBaseAt(Instant time) {
+        return bases.stream()
+                .filter(base -> !base.usableFrom().isAfter(time))
+                .reduce((older, newer) -> newer)
+                .orElse(null);
+    }
+
+    /** Checks that a base still has its backups and segments, before others are deleted. If not, it is forgotten. */
+    boolean verify(NamedBase named) throws IOException {
+        long first = named.base().firstSegment();
+        long present = ArchivePaths.segments(path).stream()
+                .mapToLong(SegmentFile::sequence)
+                .filter(sequence -> sequence >= first && sequence <= named.sequence())
+                .distinct()
+                .count();
+        boolean complete = present == named.sequence() - first + 1 && hasBackups(named.base());
+        if (!complete) {
+            bases.remove(named);
+        }
+        return complete;
+    }
+
+    boolean hasFilesBefore(NamedBase kept) {
+        return firstSequence < kept.base().firstSegment() || hasBaseBefore(kept);
+    }
+
+    boolean hasBaseBefore(NamedBase kept) {
+        return bases.indexOf(kept) > 0;
+    }
+
+    void deleteBefore(NamedBase kept) throws IOException {
+        deleteBefore(kept.base().firstSegment());
+    }
+
+    void delete() throws IOException {
+        deleteBefore(Long.MAX_VALUE);
+        OwnerFiles.deleteDirectory(path);
+    }
+
+    /** The bases go first, so that an interruption leaves a segment by which the next run sees what is left to do. */
+    private void deleteBefore(long sequence) throws IOException {
+        for (Path base : baseDirectories()) {
+            if (firstSegmentOf(base) < sequence) {
+                OwnerFiles.deleteDirectory(base);
+            }
+        }
+        bases.removeIf(named -> named.base().firstSegment() < sequence);
+        for (SegmentFile file : ArchivePaths.segments(path)) {
+            if (file.sequence() < sequence) {
+                Files.deleteIfExists(file.path());
+            }
+        }
+        firstSequence = sequence;
+    }
+}
