@@ -31,13 +31,18 @@ final class DeliveredEffects implements Closeable {
         PENDING,
         /** A timer has emitted it after the cut. If that fires again, the effect has another id. */
         TIMER,
-        /** A command that is undone has emitted it. */
+        /** Likewise for a sent command or the result of an effect, which may be pending or follow from a timer. */
+        INDIRECT,
+        /** A caller's command that is undone has emitted it. */
         COMMAND;
 
         String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
+
+    /** The effects that one entry after the cut has emitted. */
+    private record Undelivered(Origin origin, long count) {}
 
     private final Writer out;
     private final ArchivedValues values = new ArchivedValues(null);
@@ -49,36 +54,40 @@ final class DeliveredEffects implements Closeable {
 
     /** Continues a replay that has reached the cut, to the end of its log. */
     void addAfterCut(LogReplay replay, String group, Consumer<Entry> progress) throws IOException {
-        long cut = replay.state().applied().index();
-        // The undelivered effects of each entry that has fired a timer. The backlog bounds them.
-        Map<Long, Long> ofTimers = new HashMap<>();
-        boolean[] firesTimer = {false};
+        // By the index of their entry. The backlog bounds them.
+        Map<Long, Undelivered> undelivered = new HashMap<>();
+        Payload[] applying = new Payload[1];
         replay.state().onResult(change -> {
-            if (firesTimer[0] && emitted(change) > 0) {
-                ofTimers.put(change.meta().index(), emitted(change));
+            if (emitted(change) > 0) {
+                undelivered.put(change.meta().index(), new Undelivered(originOf(applying[0], change), emitted(change)));
             }
         });
         replay.applyUntil(Long.MAX_VALUE, entry -> {
             progress.accept(entry);
-            Payload payload = entry.payload().unevaluated();
-            firesTimer[0] = payload instanceof Payload.Tick || payload instanceof Payload.Resume;
-            if (payload instanceof Payload.Proposed) {
-                return;
-            }
-            PreparedEntry next = PreparedEntry.of(entry, replay.state());
-            ManagedState.Effect effect = next.effect();
-            if (effect != null && next.payload() instanceof Payload.EffectCompleted completed) {
-                boolean ofTimer = ofTimers.containsKey(effect.index());
-                ofTimers.computeIfPresent(effect.index(), (index, left) -> left == 1 ? null : left - 1);
+            applying[0] = entry.payload().unevaluated();
+            PreparedEntry next =
+                    applying[0] instanceof Payload.Proposed ? null : PreparedEntry.of(entry, replay.state());
+            ManagedState.Effect effect = next == null ? null : next.effect();
+            if (next != null && effect != null && next.payload() instanceof Payload.EffectCompleted completed) {
+                Undelivered siblings = undelivered.remove(effect.index());
+                if (siblings != null && siblings.count() > 1) {
+                    undelivered.put(effect.index(), new Undelivered(siblings.origin(), siblings.count() - 1));
+                }
                 if (!isSentCommand(effect, completed)) {
-                    add(
-                            group,
-                            entry,
-                            effect,
-                            effect.index() <= cut ? Origin.PENDING : ofTimer ? Origin.TIMER : Origin.COMMAND);
+                    add(group, entry, effect, siblings == null ? Origin.PENDING : siblings.origin());
                 }
             }
         });
+    }
+
+    private static Origin originOf(Payload payload, Change change) {
+        if (payload instanceof Payload.Tick || payload instanceof Payload.Resume) {
+            return Origin.TIMER;
+        }
+        return payload instanceof Payload.Proposed
+                        && !Mail.isEnvelope(change.command().manifest())
+                ? Origin.COMMAND
+                : Origin.INDIRECT;
     }
 
     private static long emitted(Change change) {

@@ -132,6 +132,10 @@ public final class TimeRestore {
                 effects.count() == 0 ? "" : " They are listed in " + list + ".");
         line(output, effects.count(Origin.PENDING), "were pending, and are delivered again with the same ids.");
         line(output, effects.count(Origin.TIMER), "came from timers, which can emit them again with NEW ids.");
+        line(
+                output,
+                effects.count(Origin.INDIRECT),
+                "came from sent commands or results of effects, which can do so too.");
         line(output, effects.count(Origin.COMMAND), "came from commands that are now undone.");
         result.warnings().forEach(warning -> output.progress("Warning: " + warning));
         output.line(
