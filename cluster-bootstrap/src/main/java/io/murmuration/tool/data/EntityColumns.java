@@ -64,8 +64,9 @@ final class EntityColumns {
                 .flatMap(field -> field.names.stream())
                 .distinct()
                 .toList();
-        key = new KeyColumn(rows == null ? KeyColumn.Role.ENTITY : KeyColumn.Role.ROW, kind, options);
-        owner = rows == null ? null : new KeyColumn(KeyColumn.Role.OWNER, kind, options);
+        key = new KeyColumn(
+                rows == null ? KeyColumn.Role.ENTITY : KeyColumn.Role.ROW, kind, application.partitions(), options);
+        owner = rows == null ? null : new KeyColumn(KeyColumn.Role.OWNER, kind, application.partitions(), options);
     }
 
     /** Empty for rows, which have two. */

@@ -4,6 +4,7 @@ import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.json.CellText;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.internal.Kind;
+import io.murmuration.machine.internal.Partitions;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.HashSet;
@@ -33,12 +34,17 @@ final class KeyColumn {
     private final String option;
     private final FileOptions options;
     private final Set<Integer> lengths = new HashSet<>();
+    private final Partitions partitions;
     private boolean allNumbers = true;
+
+    /** The first key of an entity that is a whole partition, or empty. */
+    private String unpartitioned = "";
 
     /** Its name in the file. */
     String found = "";
 
-    KeyColumn(Role role, Kind kind, FileOptions options) {
+    KeyColumn(Role role, Kind kind, Partitions partitions, FileOptions options) {
+        this.partitions = partitions;
         this.role = role;
         this.options = options;
         option = role == Role.OWNER ? "--owner" : "--key";
@@ -119,6 +125,12 @@ final class KeyColumn {
                     "The key \"" + key + "\" may be a number that was rewritten or rounded. Write only its digits, or"
                             + " if it is text, use JSON Lines.");
         }
+        if (role == Role.ENTITY
+                && partitions.isDeclared()
+                && unpartitioned.isEmpty()
+                && partitions.ofKey(key).equals(key)) {
+            unpartitioned = key;
+        }
         allNumbers &= keepsZeros;
         lengths.add(key.length());
         return key;
@@ -128,6 +140,11 @@ final class KeyColumn {
     void finish() {
         if (lengths.isEmpty()) {
             options.warn("It is empty. Check that its query has succeeded.");
+        } else if (!unpartitioned.isEmpty()) {
+            String separator = "'" + partitions.separator() + "'";
+            options.warn("The key \"" + unpartitioned + "\" has no " + separator + ", so it is a partition of its own."
+                    + " That suits the entity of a tenant itself. For one that belongs to a tenant, build the key in the"
+                    + " query, as with tenant || " + separator + " || " + found + " as key.");
         } else if (role == Role.ROW && allNumbers && lengths.size() > 1) {
             options.warn(
                     "Rows are ordered by their keys as text, so 10 comes before 9. If your folds pad their keys, do"

@@ -104,6 +104,21 @@ final class PartitionMoveTest extends DataFiles {
         }
     }
 
+    @Test
+    void anImportWarnsOfKeysWithoutTheirPartition() throws IOException {
+        Path bare = Files.writeString(next(), "id,tenant,cents,receipts\nann,acme,7,0\n");
+        Path built = Files.writeString(next(), "key,tenant,cents,receipts\nacme/ann,acme,7,0\n");
+
+        assertThat(warnings("/", bare)).singleElement().asString().contains("\"ann\" has no '/'", "'/' || id as key");
+        assertThat(warnings("/", built)).isEmpty();
+        assertThat(warnings("none", bare)).isEmpty();
+    }
+
+    private static List<String> warnings(String rule, Path file) throws IOException {
+        return Imported.from(RELEASES.get(rule), Imported.options("--ignore tenant"), file.toString())
+                .warnings();
+    }
+
     /** Fires the timers and delivers all commands. */
     private Map<String, String> settled(FoldedService service) {
         for (int round = 0; round < 2; round++) {
