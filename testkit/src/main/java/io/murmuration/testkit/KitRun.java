@@ -121,14 +121,21 @@ final class KitRun<S> {
     private void submit(@Nullable Source source, @Nullable String key, Command<?> command) {
         Encoded encoded = encoded(command);
         if (key != null) {
-            encoded = new KeyedCommand(CombinedKeys.spellingsOf(key), values.fingerprint(command, encoded), encoded)
-                    .wrapped();
+            List<String> spellings = CombinedKeys.spellingsOf(key).stream()
+                    .map(each -> source instanceof Source.Caller named ? keyOf(named, each) : each)
+                    .toList();
+            encoded = new KeyedCommand(spellings, values.fingerprint(command, encoded), encoded).wrapped();
         }
         try {
             apply(new Payload.Proposed(KitReplica.SESSION, next, next, SourcedCommand.wrap(source, encoded)), command);
         } catch (FoldFailed failure) {
             KitRun.<RuntimeException>rethrow(Objects.requireNonNull(failure.getCause()));
         }
+    }
+
+    /** As over HTTP, each caller has its own keys. */
+    private static String keyOf(Source.Caller caller, String key) {
+        return ManagedState.nameOf(caller.name().length() + " " + caller.name() + " " + key);
     }
 
     @SuppressWarnings("unchecked") // the test gets the fold's own exception, which may be a checked one

@@ -233,7 +233,8 @@ public final class StateMachineTestKit<S> {
 
     /**
      * Gives the commands of all later {@code given} and {@code when} steps a
-     * {@link io.murmuration.machine.Meta#caller}. As in a group, timers and sent commands have none.
+     * {@link io.murmuration.machine.Meta#caller}. As in a group, timers and sent commands have none. As over HTTP, each
+     * caller has its own idempotency keys.
      *
      * @param name 1 to 256 characters of valid Unicode
      * @return a kit with that caller

@@ -121,6 +121,19 @@ final class AtomicCommandsTest {
     }
 
     @Test
+    void eachCallerHasItsOwnIdempotencyKeys() {
+        var kit = StateMachineTestKit.of(machine());
+        for (String caller : List.of("ann", "bob", "ann")) {
+            kit = kit.asCaller(caller)
+                    .when("k".repeat(256), book("gala/" + caller, "gala/A" + caller))
+                    .thenSucceeded()
+                    .and();
+        }
+
+        kit.whenAsked(new Sold("gala")).thenAnswer(2);
+    }
+
+    @Test
     void aCallIntoAnotherPartitionIsRefusedEvenWithinOneGroup() {
         var then = StateMachineTestKit.of(machine()).when(book("gala/1", "gala/A1", "opera/A1"));
         assertThatThrownBy(then::thenSucceeded).hasMessageContainingAll("another partition", "opera/A1");
