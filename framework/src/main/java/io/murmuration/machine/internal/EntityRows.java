@@ -428,7 +428,8 @@ public final class EntityRows implements Rows {
     private Relation own(String name) {
         Relation table = kinds.table(name);
         if (!table.kind().equals(kind.name())) {
-            throw Refusals.of("The table " + name + " belongs to another kind of entity. Send that entity a request.");
+            throw Refusals.of("The table " + name + " belongs to another kind of entity. Ask that entity with"
+                    + " Rows#query, or if it is in another partition, with a request.");
         }
         cells().requireOnAllMembers(name);
         return table;
