@@ -849,3 +849,44 @@ tests:
               summary: "The last backup of g999 in murmuration is more than 26 hours old."
               description: "Check the job that runs murmuration backup."
       - {alertname: MurmurationBackupOverdue, eval_time: 10m, exp_alerts: []}
+
+  - name: An archive falls behind if its archiver dies or gets no base, and otherwise counts as a backup
+    interval: 1m
+    input_series:
+      # The archiver dies, and the node then restarts.
+      - series: 'murmuration_archive_restorable_timestamp_seconds{group="my-shop-0-of-2",node="n1",job="murmuration",instance="n1"}'
+        values: 0 60 120 120 stale
+      - series: 'murmuration_role{group="my-shop-0-of-2",role="leader",node="n1",job="murmuration",instance="n1"}'
+        values: 1x30
+      - series: 'murmuration_archive_restorable_timestamp_seconds{group="my-shop-placement",node="n1",job="murmuration",instance="n1"}'
+        values: 0 60 120 120 stale
+      - series: 'murmuration_role{group="my-shop-placement",role="leader",node="n1",job="murmuration",instance="n1"}'
+        values: 1x30
+      - series: 'murmuration_archive_restorable_timestamp_seconds{group="baseless",node="n1",job="murmuration",instance="n1"}'
+        values: 0x30
+      - series: 'murmuration_role{group="baseless",role="leader",node="n1",job="murmuration",instance="n1"}'
+        values: 1x30
+      - series: 'murmuration_archive_restorable_timestamp_seconds{group="deleted",node="n1",job="murmuration",instance="n1"}'
+        values: 0 60 stale
+      - series: 'murmuration_role{group="deleted",role="leader",node="n1",job="murmuration",instance="n1"}'
+        values: 1x1 stale
+      - series: 'murmuration_archive_restorable_timestamp_seconds{group="current",node="n1",job="murmuration",instance="n1"}'
+        values: 0+60x30
+      - series: 'murmuration_role{group="current",role="leader",node="n1",job="murmuration",instance="n1"}'
+        values: 1x30
+      - series: 'murmuration_backup_age_seconds{group="current",node="n1",job="murmuration",instance="n1"}'
+        values: 93000+60x30
+    alert_rule_test:
+      - {alertname: MurmurationArchiveBehind, eval_time: 15m, exp_alerts: []}
+      - alertname: MurmurationArchiveBehind
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: murmuration, name: baseless, severity: warning}
+            exp_annotations:
+              summary: "The archive of baseless in murmuration cannot restore the last 10 minutes."
+              description: "Check that murmuration backup --follow is running. Its output says what it waits for."
+          - exp_labels: {job: murmuration, name: my-shop, severity: warning}
+            exp_annotations:
+              summary: "The archive of my-shop in murmuration cannot restore the last 10 minutes."
+              description: "Check that murmuration backup --follow is running. Its output says what it waits for."
+      - {alertname: MurmurationBackupOverdue, eval_time: 20m, exp_alerts: []}

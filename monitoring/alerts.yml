@@ -439,8 +439,31 @@ groups:
             max_over_time((timestamp(murmuration_backup_age_seconds) - murmuration_backup_age_seconds)[2m:15s])
             or last_over_time(job_group:murmuration_last_backup:timestamp_seconds[3d]) > time() - 30 * 86400)
 
+      # The same for the newest time that murmuration backup --follow can restore. It is 0 before the first base.
+      - record: job_group:murmuration_archive_restorable:timestamp_seconds
+        expr: |
+          max by (job, group) (
+            max_over_time(murmuration_archive_restorable_timestamp_seconds[2m])
+            or last_over_time(job_group:murmuration_archive_restorable:timestamp_seconds[3d]) > time() - 30 * 86400)
+
+      # One alert for all groups of a service. Deleted groups are left out as in the next rule.
+      - alert: MurmurationArchiveBehind
+        expr: |
+          max by (job, name) (label_replace(
+            time() - job_group:murmuration_archive_restorable:timestamp_seconds > 600
+              and on (job, group) (
+                max_over_time(murmuration_role[10m])
+                or (job_group:murmuration_archive_restorable:timestamp_seconds
+                  and on (job) max_over_time(murmuration_replicas_omitted[10m]) > 0)),
+            "name", "$1", "group", "(.+?)(-[0-9]+-of-[0-9]+.*|-placement)?"))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The archive of {{ $labels.name }} in {{ $labels.job }} cannot restore the last 10 minutes."
+          description: "Check that murmuration backup --follow is running. Its output says what it waits for."
+
       # For daily backups; adjust the 26 hours to your schedule. The other lines leave out deleted groups. While
-      # murmuration.metrics.groups-max omits replicas, any group may still exist.
+      # murmuration.metrics.groups-max omits replicas, any group may still exist. An archive counts as a backup.
       - alert: MurmurationBackupOverdue
         expr: |
           time() - job_group:murmuration_last_backup:timestamp_seconds > 26 * 3600
@@ -448,6 +471,7 @@ groups:
               max_over_time(murmuration_role[10m])
               or (job_group:murmuration_last_backup:timestamp_seconds
                 and on (job) max_over_time(murmuration_replicas_omitted[10m]) > 0))
+            unless on (job, group) time() - job_group:murmuration_archive_restorable:timestamp_seconds <= 26 * 3600
         labels: {severity: warning}
         annotations:
           summary: "The last backup of {{ $labels.group }} in {{ $labels.job }} is more than 26 hours old."

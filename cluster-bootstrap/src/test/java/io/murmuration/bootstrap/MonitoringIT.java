@@ -11,6 +11,7 @@ import io.murmuration.Finding;
 import io.murmuration.Group;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
+import io.murmuration.actor.gateway.GatewayReplica;
 import io.murmuration.bootstrap.tls.TestAuthority;
 import io.murmuration.core.apply.feed.ProjectionRecord;
 import io.murmuration.core.apply.feed.Projections;
@@ -261,6 +262,7 @@ final class MonitoringIT {
         result(replica.admin().transferLeadership("n1", LONG));
         replica.admin().requestSnapshot();
         replica.admin().backupStored(result(replica.admin().backup(LONG)).info().taken());
+        ((GatewayReplica<?>) replica).recorder().archiveReaches(System.currentTimeMillis());
         return replica;
     }
 
