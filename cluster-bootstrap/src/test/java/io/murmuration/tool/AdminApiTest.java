@@ -101,6 +101,11 @@ final class AdminApiTest {
             POST   | drain                       | {"node": "n2"}         | 400 | send the request to that node
             POST   | drain                       | {"replicas": 1}        | 400 | true or false
             POST   | groups/sums/nope            | ''                     | 404 | no route
+            GET    | groups/sums/log/entries     | ''                     | 405 | only POST
+            POST   | groups/sums/log/entries     | {"after": -1}          | 400 | not negative
+            POST   | groups/nope/log/position    | ''                     | 404 | runs no replica
+            POST   | archive/pin                 | {"timeline": "x"}      | 400 | id of a timeline
+            POST   | archive/nope                | ''                     | 404 | no route
             POST   | backups/1                   | ''                     | 404 | holds no backup
             POST   | groups/sums/snapshot?wait=x | ''                     | 400 | whole number
             POST   | groups/sums/snapshot        | {"timeoutMillis": 0}   | 400 | an integer from 1

@@ -16,6 +16,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.data.archive.ArchivePaths;
 import io.murmuration.data.archive.Segment;
 import io.murmuration.data.archive.SegmentFile;
+import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
@@ -50,14 +51,14 @@ final class FollowIT {
     record Note(String text) {}
 
     /** The result is as long as the fold makes it, so a small command can make a large entry. */
-    record Write(String key, int length) implements Command<Note> {}
+    record Write(String key, int length) implements Command<Void> {}
 
     @TempDir
     private Path root;
 
     private static StateMachine<Entities<Note>> notes() {
         return Entities.startingFrom(new Note(""), Write.class, Write::key)
-                .fold(Write.class, (note, write) -> new Note("x".repeat(write.length())))
+                .on(Write.class, (note, write, meta) -> Applied.of(new Note("x".repeat(write.length()))))
                 .build();
     }
 
@@ -159,7 +160,7 @@ final class FollowIT {
             Follower follower = new Follower(nodes, "n1", "--group", "notes");
             follower.awaitNow();
             write(group, 10);
-            result(group.ask(new Write("large", 100_000), LONG));
+            result(group.ask(new Write("large", 3 << 20), LONG));
             assertThat(nodes.run("n1", "purge --group notes").exits(0).out()).contains("backup --follow");
             follower.awaitNow();
             follower.stop();

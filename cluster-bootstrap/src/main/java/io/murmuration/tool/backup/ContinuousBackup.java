@@ -145,13 +145,15 @@ final class ContinuousBackup implements Archiver.Listener {
             }
             restorable = archiver.restorable();
         }
-        command.output.line(
-                "Stopped. %s",
-                restorable == null ? "There is no new restorable time." : out + " restores until " + restorable + ".");
+        if (restorable != null) {
+            command.output.line("%s restores until %s.", out, restorable);
+        }
         command.output.document(Output.object()
                 .put("directory", out.toString())
                 .put("name", subject.name())
                 .put("restorableUntil", Objects.toString(restorable, null)));
+        // This also flushes the result, which the JVM would not wait for after a signal.
+        event("Stopped.");
     }
 
     private boolean stopsWithin(Duration time) {

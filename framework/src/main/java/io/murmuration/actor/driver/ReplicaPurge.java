@@ -30,7 +30,7 @@ final class ReplicaPurge {
         WRITE("It writes its changes to its table."),
         COMPACT("It compacts its table."),
         SNAPSHOT("It takes a snapshot."),
-        DROP("It drops its old log, once no other member needs that."),
+        DROP("It drops its old log, once no other member or archiver needs that."),
         RETIRE("It deletes its old snapshots, once no backup or transfer reads them."),
         RELEASE("It waits for a scan or a comparison that reads its old table files."),
         DONE(""),

@@ -73,7 +73,7 @@ final class ArchivePins {
         if (lowest() < target) {
             tail.evictTo(Math.min(target, state.durability().durable()));
             // A part of what an archiver lacks would be of no use to it.
-            pins.values().removeIf(pin -> pin.index() < target && !isAffordable(pin.index()));
+            pins.values().removeIf(pin -> pin.index() < target && !isAffordable(pin, now));
         }
         return Math.min(target, lowest());
     }
@@ -82,19 +82,30 @@ final class ArchivePins {
         return pins.values().stream().mapToLong(Pin::index).min().orElse(CompactedPrefix.NO_PIN);
     }
 
-    private boolean isAffordable(long index) {
-        return index >= state.limits().floor() && state.tail().bytesAfter(index) <= retainableBytes(index);
+    /**
+     * One entry or a burst can exceed an equal share. So while its archiver is heard, a pin may also borrow the room
+     * that a lagging follower gets, which shrinks as the other logs grow.
+     */
+    private boolean isAffordable(Pin pin, long now) {
+        boolean heard = now - pin.renewedAt() < pin.graceNanos();
+        long disk = heard ? Math.max(equalDiskShare, state.limits().affordableBytes() / 2) : equalDiskShare;
+        return pin.index() >= state.limits().floor()
+                && state.tail().bytesAfter(pin.index()) <= Math.min(disk, bytesMax(pin.index()));
     }
 
-    /** The size that the entries after an index can reach before their pin gives way. */
+    /** The size that the entries after an index can reach without borrowing. */
     long retainableBytes(long index) {
+        return Math.min(equalDiskShare, bytesMax(index));
+    }
+
+    private long bytesMax(long index) {
         LogTail tail = state.tail();
         long indexBytes = tail.indexBytesAfter(index);
         // A larger index would lower the log's other limits.
         double indexable = indexBytes == 0
                 ? Double.MAX_VALUE
                 : state.limits().heapBytes() / 4.0 / indexBytes * tail.bytesAfter(index);
-        return Math.min(Math.min(equalDiskShare, state.limits().retainableBytes(index)), (long) indexable);
+        return Math.min(state.limits().retainableBytes(index), (long) indexable);
     }
 
     /** Removes the pins that have ended, and returns whether there were any. */

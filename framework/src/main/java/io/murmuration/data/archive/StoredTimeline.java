@@ -35,6 +35,8 @@ final class StoredTimeline {
     private @Nullable Segment last;
     private long lastHash;
     private Segment.@Nullable Checkpoint checkpoint;
+
+    /** No segment or base is older than this. */
     private long firstSequence = 1;
 
     /** A segment before this one is missing or damaged. */
@@ -65,6 +67,7 @@ final class StoredTimeline {
         }
         for (Path base : timeline.baseDirectories()) {
             timeline.findName(base, files);
+            timeline.firstSequence = Math.min(timeline.firstSequence, firstSegmentOf(base));
         }
         return timeline;
     }
@@ -259,19 +262,19 @@ final class StoredTimeline {
         OwnerFiles.deleteDirectory(path);
     }
 
-    /** The bases go first, so that an interruption leaves a segment by which the next run sees what is left to do. */
+    /** The segments go first, from the oldest on, so that a reader never takes the rest for damaged. */
     private void deleteBefore(long sequence) throws IOException {
+        for (SegmentFile file : ArchivePaths.segments(path)) {
+            if (file.sequence() < sequence) {
+                Files.deleteIfExists(file.path());
+            }
+        }
         for (Path base : baseDirectories()) {
             if (firstSegmentOf(base) < sequence) {
                 OwnerFiles.deleteDirectory(base);
             }
         }
         bases.removeIf(named -> named.base().firstSegment() < sequence);
-        for (SegmentFile file : ArchivePaths.segments(path)) {
-            if (file.sequence() < sequence) {
-                Files.deleteIfExists(file.path());
-            }
-        }
         firstSequence = sequence;
     }
 }

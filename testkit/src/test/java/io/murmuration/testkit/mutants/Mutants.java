@@ -38,6 +38,8 @@ final class Mutants {
         all.addAll(PrefixMutants.recovery());
         all.addAll(ReadBackMutants.reading());
         all.addAll(ReadBackMutants.limits());
+        all.addAll(ArchiverMutants.pins());
+        all.addAll(ArchiverMutants.copying());
         all.addAll(BudgetMutants.refills());
         all.addAll(BudgetMutants.lending());
         all.addAll(SnapshotMutants.keeping());

@@ -1,0 +1,48 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs in copying the log into an archive, and in keeping it for that. */
+final class ArchiverMutants {
+    private static final String SOURCE = "continuous backup";
+    private static final String LOG = "io.murmuration.core.log.LogArchiveTest#";
+    private static final String ARCHIVER = "io.murmuration.data.archive.ArchiverTest#";
+    private static final String DIRECTORY = "io.murmuration.data.archive.ArchiveDirectoryTest#";
+
+    private ArchiverMutants() {}
+
+    static List<Mutant> pins() {
+        return List.of(
+                Mutant.of("compaction ignores the archiver", SOURCE, "each snapshot can cause a gap")
+                        .patch("core/log/CompactedPrefix.java", "target = state.archivePins().limit(target, now);", "")
+                        .caughtByUnitTest(LOG + "pinnedEntriesOutlastSnapshotsOnDiskAndAreReadBack"),
+                Mutant.of("archiver's pin is unbounded", SOURCE, "a dead archiver takes the disk of other groups")
+                        .patch("core/log/ArchivePins.java", "equalDiskShare = equalShare;", "")
+                        .caughtByUnitTest(LOG + "aSilentArchiversPinGivesWayAtTheEqualShareOfTheDisk"),
+                Mutant.of("purge waits for the archiver's lease", SOURCE, "deleted data stays for an hour or more")
+                        .patch("core/log/ArchivePins.java", "unwanted = index;", "")
+                        .caughtByUnitTest(LOG + "aPurgeWaitsBrieflyForAnArchiverAndThenOverridesItsPin"),
+                Mutant.of("uncommitted entries are archived", SOURCE, "a restore has commands that never applied")
+                        .patch(
+                                "core/log/ArchiveReads.java",
+                                "tail.term(first), state.commit())",
+                                "tail.term(first), tail.lastIndex())")
+                        .caughtByUnitTest(LOG + "onlyCommittedEntriesOfOneTermAreServed"));
+    }
+
+    static List<Mutant> copying() {
+        return List.of(
+                Mutant.of("archiver compares only terms", SOURCE, "a timeline joins two histories")
+                        .patch("data/archive/ArchiveSource.java", "nonce == other.nonce", "true")
+                        .caughtByUnitTest(ARCHIVER + "aRollbackWhoseLogHasGrownAgainIsNotCopied"),
+                Mutant.of("checkpoint without every shard", SOURCE, "a restore lacks committed commands")
+                        .patch("data/archive/Archiver.java", "!current.incomplete().isEmpty()", "false")
+                        .caughtByUnitTest(ARCHIVER + "anUnavailableShardStopsCheckpointsButNotTheCopying"),
+                Mutant.of("base of any history is named", SOURCE, "a restore applies entries to another state")
+                        .patch("data/archive/TimelineWriter.java", "log.contains(download.reached())", "true")
+                        .caughtByUnitTest(ARCHIVER + "aBaseOfAHistoryThatWasRolledBackUnseenIsDiscarded"),
+                Mutant.of("pruning trusts a base", SOURCE, "the only usable base is deleted")
+                        .patch("data/archive/StoredTimeline.java", " && hasBackups(named.base())", "")
+                        .caughtByUnitTest(DIRECTORY + "aBaseThatHasLostAFileReplacesNoOther"));
+    }
+}
