@@ -7,6 +7,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -16,6 +17,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The directory that an archiver has locked, with its timelines from the oldest on. Not thread-safe. */
@@ -109,6 +111,19 @@ final class ArchiveDirectory implements Closeable {
         StoredTimeline created = new StoredTimeline(OwnerFiles.createDirectory(ArchivePaths.timeline(directory, id)));
         timelines.add(created);
         return created;
+    }
+
+    /**
+     * Limits the present to the time at which the next base was due by the nodes' clocks. A clock that jumps ahead
+     * would otherwise prune all but the newest base.
+     */
+    Instant plausible(Instant now, Duration baseEvery) {
+        return timelines.stream()
+                .flatMap(timeline -> Stream.ofNullable(timeline.newestBaseAt(Instant.MAX)))
+                .map(newest -> newest.base().groups().get(0).taken().plus(baseEvery))
+                .max(Instant::compareTo)
+                .filter(now::isAfter)
+                .orElse(now);
     }
 
     /** Keeps the newest base that was usable at this time, and everything later. Returns whether it deleted a base. */

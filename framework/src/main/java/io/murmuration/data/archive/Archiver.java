@@ -150,7 +150,7 @@ public final class Archiver implements Closeable {
 
     private void round() throws IOException {
         // First, because a full disk would otherwise end every run before it frees anything.
-        if (directory.prune(now().minus(settings.retention()))) {
+        if (directory.prune(directory.plausible(now(), settings.baseEvery()).minus(settings.retention()))) {
             host.listener().event("Deleted the bases and entries that are older than the retention needs.");
         }
         String problem;

@@ -57,6 +57,19 @@ class ArchiveDirectoryTest {
     }
 
     @Test
+    void aClockThatJumpsAheadDoesNotPruneTheRetention() throws IOException {
+        restartWith(Duration.ofSeconds(40), Duration.ofHours(1));
+        work(12);
+        Instant oldest = rig.archive().intervals().get(0).from();
+
+        cluster.clock = () -> rig.now.minus(Duration.ofDays(365));
+        rig.now = rig.now.plus(Duration.ofDays(365));
+        work(6);
+
+        assertThat(rig.archive().intervals().get(0).from()).isEqualTo(oldest);
+    }
+
+    @Test
     void anEndedTimelineStaysUntilALaterBaseIsOldEnough() throws IOException {
         restartWith(Duration.ofDays(1), RETENTION);
         work(2);

@@ -41,6 +41,7 @@ final class ArchiverRig implements Archiver.Listener, Closeable {
 
     ArchiverRig(ScriptedCluster cluster, Path out) {
         this.cluster = cluster;
+        cluster.clock = () -> now;
         this.out = out;
     }
 

@@ -45,6 +45,12 @@ final class IntervalsTest {
         assertRefused(6_001, "after the newest restorable time, 1970-01-01T00:00:06Z");
     }
 
+    /** The name is a hash of all bytes of this segment and the earlier ones. A change needs a new version. */
+    @Test
+    void theStoredFormatStaysTheSame() {
+        assertThat(log.files.get(5).path()).hasFileName("0000000006-0559b35fd1d95522.segment");
+    }
+
     @Test
     void aMissingSegmentEndsAnIntervalUntilTheNextBase() throws IOException {
         Path third = log.files.get(2).path();

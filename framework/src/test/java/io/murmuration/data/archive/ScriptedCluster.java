@@ -18,11 +18,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /** A service of two shards on the nodes a and b, whose faults a test sets. Node b leads. */
 final class ScriptedCluster implements ArchiveSource {
     static final List<String> NODES = List.of("a", "b");
     private static final int BATCH_ENTRIES = 10;
+
+    /** The nodes' clock. */
+    Supplier<Instant> clock = () -> Instant.EPOCH;
 
     /** The committed log of a group. */
     static final class Log {
@@ -159,6 +163,6 @@ final class ScriptedCluster implements ArchiveSource {
         backups.add(replica.group());
         Files.write(file, new byte[8]);
         return new Download(
-                new BackupInfo(replica.group(), log.id.toString(), log.entries.size(), Instant.EPOCH, 8), log.end());
+                new BackupInfo(replica.group(), log.id.toString(), log.entries.size(), clock.get(), 8), log.end());
     }
 }
