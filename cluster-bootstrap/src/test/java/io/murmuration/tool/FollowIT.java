@@ -30,11 +30,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -62,33 +59,6 @@ final class FollowIT {
                 .build();
     }
 
-    /** The command on its own thread. */
-    private final class Follower {
-        private final FutureTask<CommandRun> task;
-        private final Thread thread;
-
-        Follower(AdminNodes nodes, String names, Object... options) {
-            task = new FutureTask<>(() -> nodes.run(names, "backup --follow --interval 200ms --out " + out(), options));
-            thread = new Thread(task);
-            thread.setDaemon(true);
-            thread.start();
-        }
-
-        /** Waits until the archive restores the present. */
-        void awaitNow() {
-            Instant now = Instant.now();
-            await().atMost(LONG).until(() -> task.isDone() || restores(now));
-            if (task.isDone()) {
-                assertThat(task).succeedsWithin(LONG).isNull();
-            }
-        }
-
-        CommandRun stop() throws Exception {
-            thread.interrupt();
-            return task.get(LONG.toSeconds(), TimeUnit.SECONDS).exits(0);
-        }
-    }
-
     @Test
     void copiesEveryCommandOfAServiceThroughItsOwnRestartAndALostNode() throws Exception {
         ShardedGroup<?> definition = ShardedGroup.of("notes", notes(), ShardSettings.ofShards(3));
@@ -102,7 +72,7 @@ final class FollowIT {
                     .get(0);
             nodes.run("n1", "shards --wait --timeout=50s").exits(0);
 
-            Follower first = new Follower(nodes, "n1", "--discover");
+            ArchiveFollower first = new ArchiveFollower(nodes, "n1", out(), "--discover");
             first.awaitNow();
             write(service, 40);
             assertThat(nodes.run("n1", "backup --follow --out", out()).exits(2).err())
@@ -115,7 +85,7 @@ final class FollowIT {
                         .replicas()
                         .forEach(replica -> result(replica.admin().snapshot(LONG)));
             }
-            Follower second = new Follower(nodes, "n1", "--discover");
+            ArchiveFollower second = new ArchiveFollower(nodes, "n1", out(), "--discover");
             second.awaitNow();
             nodes.stop("n2");
             write(service, 40);
@@ -157,7 +127,7 @@ final class FollowIT {
                             wrong)
                     .exits(4);
 
-            Follower follower = new Follower(nodes, "n1", "--group", "notes");
+            ArchiveFollower follower = new ArchiveFollower(nodes, "n1", out(), "--group", "notes");
             follower.awaitNow();
             write(group, 10);
             result(group.ask(new Write("large", 3 << 20), LONG));
@@ -199,22 +169,6 @@ final class FollowIT {
         try (var in = URI.create(nodes.url(name) + "/metrics").toURL().openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
-    }
-
-    private boolean restores(Instant time) throws IOException {
-        boolean based = false;
-        for (Path timeline : ArchivePaths.timelines(out())) {
-            for (SegmentFile file : ArchivePaths.segments(timeline)) {
-                Segment segment = file.describe();
-                based |= segment.base() != null;
-                if (based
-                        && segment.checkpoint() != null
-                        && segment.checkpoint().began().isAfter(time)) {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 
     /** Reads all files of the first timeline, and checks that each log continues without a gap. */
