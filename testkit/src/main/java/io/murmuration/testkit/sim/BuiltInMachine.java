@@ -10,6 +10,7 @@ import io.murmuration.testkit.sim.scenario.Shelves;
 import io.murmuration.testkit.sim.scenario.Tenants;
 import io.murmuration.testkit.sim.scenario.Wallets;
 import io.murmuration.testkit.sim.shards.Accounts;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -41,7 +42,9 @@ enum BuiltInMachine {
     LEDGER,
     /** The same as a sharded service. */
     SHARDED_LEDGER,
-    /** Any other, chosen by the seed. Every third seed is sharded. */
+    /** Sharded wallets, tables or the ledger in a short run, for {@link SimulatedCluster#archiving}. */
+    ARCHIVE,
+    /** Any other but {@link #ARCHIVE}, chosen by the seed. Every third seed is sharded. */
     ALL;
 
     /** A quarter of the seeds of {@link #ALL} run the ledger, and half of the others the dice. */
@@ -50,6 +53,9 @@ enum BuiltInMachine {
         double drawn = random.nextDouble();
         if (this == MIXED) {
             return drawn < 0.4 ? REGISTERS : drawn < 0.95 ? JOBS : DICE;
+        }
+        if (this == ARCHIVE) {
+            return drawn < 0.6 ? SHARDED_ENTITIES : drawn < 0.85 ? SHARDED_LEDGER : SHARDED_TABLES;
         }
         if (this != ALL) {
             return this;
@@ -71,13 +77,18 @@ enum BuiltInMachine {
                 || this == SHARDED_TABLES
                 || this == SHARDED_FEED
                 || this == SHARDED_DICE
-                || this == SHARDED_LEDGER;
+                || this == SHARDED_LEDGER
+                || this == ARCHIVE;
     }
 
     /** Runs one seed. {@code settings} configures everything but the state machine. */
     Report run(long seed, UnaryOperator<SimulatedCluster<?>> settings) {
         if (this == MIXED || this == ALL) {
             return ofSeed(seed).run(seed, settings);
+        }
+        if (this == ARCHIVE) {
+            return ofSeed(seed)
+                    .run(seed, cluster -> settings.apply(cluster.nodes(4).lasting(Duration.ofSeconds(15))));
         }
         if (this == DICE || this == SHARDED_DICE) {
             Dice dice = new Dice(seed, isSharded());

@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim;
 import io.murmuration.testkit.sim.node.Trace;
 import io.murmuration.testkit.sim.scenario.Registers;
 import io.murmuration.testkit.sim.shards.Accounts;
+import io.murmuration.testkit.sim.shards.ArchiveCounts;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -55,12 +56,13 @@ final class Simulate implements Callable<Integer> {
                     + " in the heap and on disk, SHARDED_ENTITIES, TABLES with rows, indices and requests,"
                     + " SHARDED_TABLES, FEED with projections, SHARDED_FEED, DICE with random folds, SHARDED_DICE,"
                     + " LEDGER with atomic commands and partitions, SHARDED_LEDGER,"
+                    + " ARCHIVE with a continuous backup and restores to random times,"
                     + " or ALL, of which every third seed is sharded"
                     + " (default: MIXED, one of the first two or DICE for each seed).")
     private BuiltInMachine machine = BuiltInMachine.MIXED;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes (default: ${DEFAULT-VALUE}).")
-    private int nodes = 5;
+    @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes (default: 5, or 4 with an archive).")
+    private @Nullable Integer nodes;
 
     @Option(
             names = "--callers",
@@ -83,7 +85,8 @@ final class Simulate implements Callable<Integer> {
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "Simulated seconds with faults (default: 10, or 30 in a sharded service).")
+            description =
+                    "Simulated seconds with faults (default: 10, 30 in a sharded service, or 15 with an archive).")
     private @Nullable Integer seconds;
 
     @Option(
@@ -104,6 +107,9 @@ final class Simulate implements Callable<Integer> {
             paramLabel = "N",
             description = "Seeds to run in parallel (default: one per processor).")
     private int threads = Runtime.getRuntime().availableProcessors();
+
+    /** What the seeds of {@code ARCHIVE} have exercised so far. */
+    final ArchiveCounts archive = new ArchiveCounts();
 
     /**
      * Runs the command line and exits the process.
@@ -152,11 +158,12 @@ final class Simulate implements Callable<Integer> {
     private SimulatedCluster<?> configured(SimulatedCluster<?> plain) {
         try {
             SimulatedCluster<?> cluster = (seconds == null ? plain : plain.lasting(Duration.ofSeconds(seconds)))
-                    .nodes(nodes)
                     .callers(callers)
                     .waiters(waiters)
                     .syncDelay(Duration.ofMillis(syncDelayMillis))
                     .faults((quiet ? List.<Fault>of() : List.copyOf(faults)).toArray(Fault[]::new));
+            cluster = nodes == null ? cluster : cluster.nodes(nodes);
+            cluster = machine == BuiltInMachine.ARCHIVE ? cluster.archiving(archive) : cluster;
             return groups == null ? cluster : cluster.groups(groups);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
@@ -170,7 +177,7 @@ final class Simulate implements Callable<Integer> {
             print(Trace.heading());
         }
         try {
-            print(machine.run(chosen, traced).toString());
+            print(machine.run(chosen, traced) + archiveLine());
             return 0;
         } catch (Violation violation) {
             print(String.valueOf(violation.getMessage()));
@@ -186,7 +193,7 @@ final class Simulate implements Callable<Integer> {
         for (Violation violation : run.violations()) {
             print(String.valueOf(violation.getMessage()));
         }
-        print(sum.toString());
+        print(sum + archiveLine());
         if (run.violations().isEmpty() && !sum.total().unevaluatedChecks().isEmpty()) {
             print(String.valueOf(
                     UnevaluatedChecks.violation(from, to, sum.total()).getMessage()));
@@ -209,6 +216,10 @@ final class Simulate implements Callable<Integer> {
         } catch (RuntimeException broken) {
             throw new IllegalStateException(reproduction(chosen), broken);
         }
+    }
+
+    private String archiveLine() {
+        return machine == BuiltInMachine.ARCHIVE ? System.lineSeparator() + archive : "";
     }
 
     private String reproduction(long chosen) {

@@ -18,6 +18,8 @@ import io.murmuration.testkit.sim.random.GroupProfile;
 import io.murmuration.testkit.sim.random.RunningGroup;
 import io.murmuration.testkit.sim.random.SimApplication;
 import io.murmuration.testkit.sim.random.Simulation;
+import io.murmuration.testkit.sim.shards.ArchiveCounts;
+import io.murmuration.testkit.sim.shards.ServiceArchive;
 import io.murmuration.testkit.sim.shards.ServiceRun;
 import io.murmuration.testkit.sim.shards.ServiceSimulation;
 import java.time.Duration;
@@ -99,6 +101,9 @@ public final class SimulatedCluster<S> {
 
     private List<StateInvariant> atEnd = List.of();
 
+    /** Null unless the service has a continuous backup. */
+    private @Nullable ArchiveCounts archive;
+
     private SimulatedCluster(StateMachine<S> machine) {
         this.machine = machine;
         this.releases = List.of(machine);
@@ -124,6 +129,7 @@ public final class SimulatedCluster<S> {
         copy.codec = codec;
         copy.service = service;
         copy.atEnd = atEnd;
+        copy.archive = archive;
         change.accept(copy);
         return copy;
     }
@@ -310,6 +316,17 @@ public final class SimulatedCluster<S> {
         return changed(copy -> copy.electionTimeout = timeout);
     }
 
+    /** Archives a sharded service of entities, and restores from that. No such run checks availability. */
+    SimulatedCluster<S> archiving(ArchiveCounts counts) {
+        require(waiters == 0, "A service with an archive is simulated without waiters.");
+        return changed(copy -> {
+            copy.archive = counts;
+            copy.faults = EnumSet.noneOf(Fault.class);
+            copy.faults.addAll(faults);
+            copy.faults.removeAll(Set.of(Fault.LASTING_FAULTS, Fault.PLANNED_WORK));
+        });
+    }
+
     /** Adds this time to every fsync of every journal, also after the faults have ended. */
     SimulatedCluster<S> syncDelay(Duration delay) {
         require(!delay.isNegative(), "An fsync delay cannot be negative, but is " + delay + ".");
@@ -492,7 +509,11 @@ public final class SimulatedCluster<S> {
                         lasting()),
                 lines);
         try {
-            simulation.run();
+            if (archive == null) {
+                simulation.run();
+            } else {
+                ServiceArchive.run(simulation, archive);
+            }
             return Report.of(seed, sharded.shards() + 1, simulation, lines.digest())
                     .with(Coverage.NONE, checks);
         } catch (Violation violation) {

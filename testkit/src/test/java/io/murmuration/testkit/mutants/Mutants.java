@@ -71,6 +71,7 @@ final class Mutants {
         all.addAll(RetryMutants.merging());
         all.addAll(RelayMutants.all());
         all.addAll(SourceMutants.all());
+        all.addAll(ArchiveMutants.all());
         all.addAll(VerifyMutants.comparing());
         all.addAll(SuccessorMutants.restores());
         all.addAll(SuccessorMutants.recoveries());

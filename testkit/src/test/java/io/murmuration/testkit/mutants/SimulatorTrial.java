@@ -1,6 +1,7 @@
 package io.murmuration.testkit.mutants;
 
 import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.sim.ArchiveSeeds;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.SimulatedCluster;
 import io.murmuration.testkit.sim.Violation;
@@ -47,6 +48,9 @@ public final class SimulatorTrial implements Trial {
     /** The same for {@link Tenants}. */
     static final String LEDGER = "ledger:";
 
+    /** The same for a service with a continuous backup. */
+    static final String ARCHIVE = "archive:";
+
     private static final Duration TIMEOUT = Duration.ofMillis(100);
     private static final Duration LASTING = Duration.ofSeconds(4);
 
@@ -59,6 +63,7 @@ public final class SimulatorTrial implements Trial {
     private final boolean feed;
     private final boolean dice;
     private final boolean ledger;
+    private final boolean archive;
     private final int waiters;
 
     /**
@@ -80,6 +85,7 @@ public final class SimulatorTrial implements Trial {
         this.tables = faults.contains(TABLES);
         this.feed = faults.contains(FEED);
         this.ledger = faults.contains(LEDGER);
+        this.archive = faults.startsWith(ARCHIVE);
         this.dice = faults.contains(DICE);
         this.waiters = faults.startsWith(WAITERS) ? 8 : 0;
     }
@@ -87,7 +93,9 @@ public final class SimulatorTrial implements Trial {
     @Override
     public @Nullable Finding run(long seed) {
         try {
-            if (ledger) {
+            if (archive) {
+                ArchiveSeeds.run(seed, faults);
+            } else if (ledger) {
                 runLedger(seed);
             } else if (dice) {
                 runDice(seed);

@@ -3,6 +3,8 @@ package io.murmuration.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.machine.RowPage;
+import io.murmuration.testkit.sim.shards.ArchiveCounts;
+import io.murmuration.testkit.sim.shards.ArchiveCounts.Counted;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -35,6 +37,7 @@ final class SeedSearchTest {
     private static final long SHARDED_ENTITIES_EXTENDED_SEEDS = 3;
     private static final long SHARDED_TABLES_EXTENDED_SEEDS = 3;
     private static final long SHARDED_FEED_EXTENDED_SEEDS = 3;
+    private static final long ARCHIVE_QUICK_SEEDS = 3;
     private static final long SEEDS = Long.getLong("murmuration.seeds", 2_000);
 
     /** Seed 1 runs the registers, and seed 2 the jobs. */
@@ -270,6 +273,37 @@ final class SeedSearchTest {
     void holdsInMoreSeedsWithAtomicCommands() throws InterruptedException {
         searchLedger("LEDGER", 4, SEEDS / 20, 0);
         searchLedger("SHARDED_LEDGER", 2, SEEDS / 100, 2);
+    }
+
+    @Test
+    void anArchiveRestoresRandomTimes() throws InterruptedException {
+        ArchiveCounts counts = searchArchive(1, ARCHIVE_QUICK_SEEDS);
+
+        assertThat(List.of(Counted.RESTORES, Counted.IN_FLIGHT, Counted.STATES))
+                .as("%s", counts)
+                .allMatch(what -> counts.of(what) > 0);
+    }
+
+    @Test
+    @Tag("slow")
+    void anArchiveRestoresInMoreSeedsThatExerciseEverything() throws InterruptedException {
+        ArchiveCounts counts = searchArchive(ARCHIVE_QUICK_SEEDS + 1, Math.max(100, SEEDS / 10));
+
+        assertThat(Counted.values()).as("%s", counts).allMatch(what -> counts.of(what) > 0);
+        // The archiver's files have random names, which must not reach the run.
+        assertThat(ArchiveSeeds.run(1, Fault.values())).isEqualTo(ArchiveSeeds.run(1, Fault.values()));
+    }
+
+    private static ArchiveCounts searchArchive(long first, long last) throws InterruptedException {
+        CommandLine line = Simulate.commandLine();
+        line.parseArgs("--machine", "ARCHIVE");
+        Simulate simulate = line.getCommand();
+        SeedRunner runner = new SeedRunner(simulate::run, Runtime.getRuntime().availableProcessors());
+
+        runner.run(first, last);
+
+        assertThat(runner.violations()).isEmpty();
+        return simulate.archive;
     }
 
     private static void searchLedger(String machine, long first, long last, int waiters) throws InterruptedException {

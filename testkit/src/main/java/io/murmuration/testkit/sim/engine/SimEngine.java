@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +79,16 @@ public final class SimEngine {
     }
 
     public void runUntil(long time) {
-        while (!queue.isEmpty() && queue.element().at() <= time) {
+        runUntil(time, () -> false);
+    }
+
+    /** Returns earlier, between two steps, once the condition holds. */
+    public void runUntil(long time, BooleanSupplier done) {
+        while (!done.getAsBoolean()) {
+            if (queue.isEmpty() || queue.element().at() > time) {
+                now = Math.max(now, time);
+                return;
+            }
             Event event = queue.remove();
             try {
                 step(event);
@@ -89,7 +99,6 @@ public final class SimEngine {
                         : violation;
             }
         }
-        now = Math.max(now, time);
     }
 
     public void runFor(long nanos) {

@@ -99,6 +99,11 @@ public enum Invariant {
     CATCH_UP_WASTE("Without loss, a replica is sent at most 1.5 times the bytes that it lacks."),
     EVENT_ONCE("A projection gets the state and then each later event exactly once, in order, or is told of the gap."),
     TARGET_KEPT("Only a rebuild erases a target that has events of another history, or that refuses events."),
+    RESTORABLE("Each time that an archive has reported or lists can be restored, from one history without a gap."),
+    CUT_CLOSED("In a cut, each sent command is applied once or still pending, and each applied one was sent."),
+    CUT_IN_TIME("A cut has all that preceded the checkpoint before its time, and nothing that followed the next one."),
+    RESTORED_STATE("A shard that is restored from an archive has the state that its replicas had at that index."),
+    ARCHIVE_FOLLOWS("An archiver never fails or stops writes, and the archive catches up after the faults end."),
     LAW("Every state satisfies the predicates passed to always(), and no assertion of a handler fails."),
     LIVENESS("After the faults end, a leader is elected, every call completes, and all replicas converge (§5.6).");
 

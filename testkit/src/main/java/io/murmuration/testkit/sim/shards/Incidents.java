@@ -86,12 +86,16 @@ final class Incidents {
     private boolean isCreated() {
         if (!created && groups().allMatch(this::isIntact)) {
             created = true;
-            simulation.processes().stream()
-                    .flatMap(process -> process.host.nodes().stream())
-                    .forEach(node ->
-                            node.configure(new SimNode.Startup(node.startup().initialMembers(), false, "")));
+            forbidBootstrap();
         }
         return created;
+    }
+
+    private void forbidBootstrap() {
+        simulation.processes().stream()
+                .flatMap(process -> process.host.nodes().stream())
+                .forEach(node ->
+                        node.configure(new SimNode.Startup(node.startup().initialMembers(), false, "")));
     }
 
     /** Below the latest level, two histories of a shard can give their sent commands the same numbers. */
@@ -378,6 +382,11 @@ final class Incidents {
 
     private static boolean covers(Operator.@Nullable Backup backup, long index) {
         return backup != null && backup.content().last().index() >= index;
+    }
+
+    void restoreService(Map<Integer, Operator.Backup> files) {
+        forbidBootstrap();
+        restore(files, MAP);
     }
 
     private void restore(Map<Integer, Operator.Backup> files, int only) {

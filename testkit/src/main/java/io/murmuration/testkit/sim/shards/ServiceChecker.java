@@ -66,6 +66,9 @@ final class ServiceChecker implements SimObserver {
     private final Map<SimNode, Peer> lostDisks = new HashMap<>();
     private final SchemaSteps steps = new SchemaSteps();
     private final SourceChecker sources = new SourceChecker();
+    private SimObserver listener = new SimObserver() {};
+    private long rewrittenAt = Long.MAX_VALUE;
+    private long rewrittenAloneAt = Long.MAX_VALUE;
     private long leaders;
 
     ServiceChecker(ServiceSimulation simulation, ServiceRun run) {
@@ -80,12 +83,33 @@ final class ServiceChecker implements SimObserver {
     /** An operator gives up some of a group's history, alone or with a consistent cut of all shards. */
     void rewrites(int shard, boolean alone) {
         rewritten.add(shard);
+        rewrittenAt = Math.min(rewrittenAt, engine.now());
+        rewrittenAloneAt = alone ? Math.min(rewrittenAloneAt, engine.now()) : rewrittenAloneAt;
         // An old copy of the map may create any shard again.
         (shard < 0 ? simulation.groups() : List.of(simulation.groups().get(shard + 1)))
                 .forEach(group -> group.checkBy(this));
         if (alone && shard >= 0) {
             inconsistent.add(shard);
         }
+    }
+
+    /** Whether any group was by this time. */
+    boolean wasRewritten(long time) {
+        return rewrittenAt <= time;
+    }
+
+    /** Whether any group was by this time, without the others. */
+    boolean wasRewrittenAlone(long time) {
+        return rewrittenAloneAt <= time;
+    }
+
+    boolean isInconsistent(int shard) {
+        return inconsistent.contains(shard);
+    }
+
+    /** Passes on the end of each step, also after a rewrite. */
+    void alsoNotify(SimObserver other) {
+        listener = other;
     }
 
     boolean isRewritten(int shard) {
@@ -164,6 +188,7 @@ final class ServiceChecker implements SimObserver {
     @Override
     public void stepped(SimNode node) {
         steps.stepped(node, this::stateAfter);
+        listener.stepped(node);
     }
 
     private @Nullable Object stateAfter(History history) {

@@ -49,7 +49,7 @@ final class ServiceClients {
     private final SimEngine engine;
     private final ServiceRun run;
     private final SimRandom random;
-    private final long thinking;
+    private long thinking;
     private final double reads;
     private final List<Request> history = new ArrayList<>();
     private final Set<Request> open = new LinkedHashSet<>();
@@ -110,6 +110,11 @@ final class ServiceClients {
         for (int caller = 0; caller < run.callers(); caller++) {
             next(caller, null);
         }
+    }
+
+    /** Limits the load, by the least mean time between two calls of a caller. */
+    void thinkAtLeast(long nanos) {
+        thinking = Math.max(thinking, nanos);
     }
 
     void close() {

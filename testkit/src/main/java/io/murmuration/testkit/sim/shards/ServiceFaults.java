@@ -120,6 +120,10 @@ final class ServiceFaults {
         return count;
     }
 
+    Incidents incidents() {
+        return incidents;
+    }
+
     Operator operator() {
         return operator;
     }

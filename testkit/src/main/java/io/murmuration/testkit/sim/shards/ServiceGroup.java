@@ -31,6 +31,7 @@ final class ServiceGroup extends EngineGroup {
 
     private final ServiceSimulation simulation;
     private final RaftChecker checker;
+    private long logDiskBytesMax = Long.MAX_VALUE;
 
     ServiceGroup(ServiceSimulation simulation, int place, SimGroup group) {
         // A process runs many groups, and a run is long.
@@ -57,6 +58,15 @@ final class ServiceGroup extends EngineGroup {
     @Override
     public TableProfile tables() {
         return simulation.tables();
+    }
+
+    void limitLogDisk(long bytes) {
+        logDiskBytesMax = bytes;
+    }
+
+    @Override
+    public long logDiskBytesMax() {
+        return Math.min(logDiskBytesMax, super.logDiskBytesMax());
     }
 
     @Override

@@ -160,8 +160,7 @@ public final class ServiceSimulation {
 
     /** Injects faults for the run's time, then ends them and checks that the service recovers. */
     public void run() {
-        faults.begin();
-        clients.begin();
+        long end = begin();
         waiters.begin();
         SimProjections projections = new SimProjections(
                 engine,
@@ -179,12 +178,10 @@ public final class ServiceSimulation {
         }
         if (steady != null) {
             groups.get(1).group().codec().weigh(profile.weight);
-            steady.runUntil(run.lasting().toNanos());
+            steady.runUntil(end);
         }
-        engine.runUntil(run.lasting().toNanos());
-        engine.calm();
-        tables.calm();
-        faults.calm();
+        engine.runUntil(end);
+        calm();
         purges.calm();
         ServiceRecovery recovery = new ServiceRecovery(this, faults.operator());
         recovery.demand();
@@ -197,7 +194,25 @@ public final class ServiceSimulation {
         }
     }
 
-    private TracedService.Asked anyCommand() {
+    /** Starts the processes, the faults and the callers. Returns the time at which the faults should end. */
+    long begin() {
+        faults.begin();
+        clients.begin();
+        return run.lasting().toNanos();
+    }
+
+    void calm() {
+        engine.calm();
+        tables.calm();
+        faults.calm();
+    }
+
+    /** Erases all disks, and restores each group from its backup. */
+    void restoreService(Map<Integer, Operator.Backup> backups) {
+        faults.incidents().restoreService(backups);
+    }
+
+    TracedService.Asked anyCommand() {
         Command<?> command = run.workload().next(engine.random("last commands"), 0);
         return new TracedService.Asked(-engine.now(), run.service().shardOf(command), command);
     }
@@ -316,6 +331,10 @@ public final class ServiceSimulation {
     @Nullable
     SteadyRun steady() {
         return steady;
+    }
+
+    Operator operator() {
+        return faults.operator();
     }
 
     ServiceChecker checker() {
