@@ -31,7 +31,7 @@ final class ArchiveMutants {
                         .caughtBy("RESTORABLE")
                         .from(6),
                 Mutant.of("pin never gives way", RULE, "a stalled archiver stops all writes")
-                        .patch("core/log/ArchivePins.java", "&& !isAffordable(pin.index())", "&& now == 0")
+                        .patch("core/log/ArchivePins.java", "&& !isAffordable(pin, now)", "&& now == 0")
                         .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
                         .caughtBy("ARCHIVE_FOLLOWS", "LIVENESS")
                         .from(12));
