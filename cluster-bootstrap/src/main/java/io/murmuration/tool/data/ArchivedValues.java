@@ -47,8 +47,8 @@ final class ArchivedValues {
         }
     }
 
-    /** Drops the packages and outer classes from a stored type. */
+    /** Drops the packages, the outer classes and the versions of migrations from a stored type. */
     static String simpleName(String type) {
-        return type.replaceAll("[\\w.$]*[.$]", "");
+        return type.replaceFirst("[#+].*", "").replaceAll("[\\w.$]*[.$]", "");
     }
 }
