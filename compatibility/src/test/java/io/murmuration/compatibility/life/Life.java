@@ -15,6 +15,7 @@ final class Life {
     final Builds builds;
     final Targets targets;
     final Cluster cluster;
+    final Archiving archiving;
     final Callers callers = new Callers(this);
     final Tenants tenants = new Tenants(this);
     final Checks checks = new Checks(this);
@@ -28,6 +29,8 @@ final class Life {
     Release previous;
     /** What {@link Moves#RESTORE_EARLIER} restores. */
     Moves.Saved earlier;
+    /** What {@link TimeRestores#UNDO_STEP} restores. */
+    TimeRestores.Moment beforePreviousStep;
 
     private final Plan plan;
     private int number;
@@ -38,6 +41,7 @@ final class Life {
         this.builds = builds;
         this.targets = targets;
         this.cluster = cluster;
+        this.archiving = new Archiving(cluster);
         this.release = new Release().with(first -> {
             first.replicas = plan.nodes();
             first.partitioned = plan.seed() % 3 != 0;
@@ -62,37 +66,52 @@ final class Life {
         int begun = 0;
         try {
             cluster.runAll(release);
+            operator.awaitVersion();
+            archiving.start();
             operator.settle();
+            archiving.keepUp();
             callers.write();
             for (Step step : plan.steps()) {
                 begun++;
                 long start = System.nanoTime();
-                Moves.Saved before =
-                        restoresEarlier(begun) || (begun == 1 && restoresEarlier(0)) ? Moves.save(this) : null;
+                // A backup takes a snapshot, so one before every step would never let a log span several releases.
+                Moves.Saved before = isUndoneBy(Moves.RESTORE_EARLIER, begun) ? Moves.save(this) : null;
                 earlier = begun == 1 ? before : earlier;
-                perform(step);
+                perform(step, begun);
                 earlier = before;
                 log(step + " took " + (System.nanoTime() - start) / 1_000_000 + " ms");
             }
             callers.write();
             operator.settle();
+            archiving.finishAndCheck();
             return Optional.empty();
         } catch (IOException | RuntimeException | AssertionError failure) {
             String message = "The last step of "
                     + new Plan(plan.seed(), plan.nodes(), plan.steps().subList(0, begun)) + " has failed: " + failure
-                    + "\nDeployed: " + release + "\nFindings: " + cluster.findings();
+                    + "\nDeployed: " + release + "\nFindings: " + cluster.findings() + "\nArchiver: "
+                    + archiving.stop();
             log(message);
             return Optional.of(new Failure(begun, new AssertionError(message, failure)));
         }
     }
 
-    /** A backup takes a snapshot, so one before every step would never let a log span several releases. */
-    private boolean restoresEarlier(int step) {
-        return step < plan.steps().size() && plan.steps().get(step).variant().equals(Moves.RESTORE_EARLIER);
+    /** Whether that variant returns to the state before a step, counted from 1. A first step undoes itself. */
+    private boolean isUndoneBy(Variant variant, int step) {
+        return plan
+                .steps()
+                .subList(step == 1 ? 0 : step, Math.min(step + 1, plan.steps().size()))
+                .stream()
+                .anyMatch(next -> next.variant().equals(variant));
     }
 
-    private void perform(Step step) throws IOException {
+    private void perform(Step step, int position) throws IOException {
+        // This also ends the archiver's backoff, which doubles with each move.
+        if (position % 3 == 0) {
+            archiving.restart();
+        }
         callers.write();
+        TimeRestores.Moment before = isUndoneBy(TimeRestores.UNDO_STEP, position) ? TimeRestores.remember(this) : null;
+        beforePreviousStep = position == 1 ? before : beforePreviousStep;
         List<Node> withSnapshot = switch (step.writes()) {
             case LOG -> List.of();
             case SNAPSHOT -> cluster.nodes;
@@ -104,6 +123,8 @@ final class Life {
         callers.retry();
         tenants.retry();
         checks.replicas();
+        archiving.keepUp();
+        beforePreviousStep = before;
     }
 
     Node anyNode() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("parallel")
 final class LifeIT {
     private static final String SAMPLE = "rename-table-without-alias:LOG,change-fold-without-version:LOG,"
-            + "change-index-function:SNAPSHOT,reshard:MIXED";
+            + "change-index-function:SNAPSHOT,undo-command:LOG,reshard:MIXED";
 
     @Test
     void aServiceAnswersLikeItsModelOrRefusesWithAdviceThatWorks(@TempDir Path directory) throws Exception {

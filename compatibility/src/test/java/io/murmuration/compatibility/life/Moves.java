@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Moves the data into new directories with the command-line tool. */
 final class Moves {
@@ -18,8 +19,10 @@ final class Moves {
     /** Restores a backup from before the previous step, under the release from after it. */
     static final Variant RESTORE_EARLIER = new Variant("restore-earlier", Moves::restoreEarlier);
 
-    static final List<Variant> RESTORES =
-            List.of(new Variant("restore", life -> start(life, life.cluster.backup(), "")), RESTORE_EARLIER);
+    static final List<Variant> RESTORES = Stream.concat(
+                    Stream.of(new Variant("restore", life -> start(life, life.cluster.backup(), "")), RESTORE_EARLIER),
+                    TimeRestores.ALL.stream())
+            .toList();
 
     static final List<Variant> IMPORTS = List.of(
             new Variant("export-and-import", life -> exportAndImport(life, life.release)),
@@ -42,7 +45,7 @@ final class Moves {
     }
 
     /** The projections reach their database late, and must not claim meanwhile what only the backup says. */
-    private static void start(Life life, Path backup, String options) throws IOException {
+    static void start(Life life, Path backup, String options) throws IOException {
         life.cluster.restore(backup, options);
         life.targets.database.suspend();
         life.cluster.runAll(life.release);
@@ -52,7 +55,7 @@ final class Moves {
     }
 
     /** Starts from data whose history is not that of the targets. */
-    private static void startOver(Life life, Path backup, Model model) throws IOException {
+    static void startOver(Life life, Path backup, Model model) throws IOException {
         life.model = model;
         life.operator.expect(Advice.REBUILD_REPORT);
         life.operator.expect(Advice.RESUME_HISTORY);
@@ -64,16 +67,20 @@ final class Moves {
     /** A backup from before a resharding needs the shards and the projections of that time. */
     private static void restoreEarlier(Life life) throws IOException {
         Saved saved = life.earlier;
-        if (saved.release().projections != life.release.projections) {
-            // Each report has its own rows, and the history may keep undone events.
-            List.of(saved.release().report(), saved.release().history()).forEach(life.targets.database::reinstate);
-        }
+        reinstateProjections(life, saved.release());
         life.release = life.release.with(next -> {
             next.shards = saved.release().shards;
             next.projections = saved.release().projections;
         });
         life.operator.expectRebuildBetween(saved.release(), life.release);
         startOver(life, saved.backup(), saved.model());
+    }
+
+    /** Each report has its own rows, and the history may keep undone events. */
+    static void reinstateProjections(Life life, Release earlier) {
+        if (earlier.projections != life.release.projections) {
+            List.of(earlier.report(), earlier.history()).forEach(life.targets.database::reinstate);
+        }
     }
 
     private static void reshard(Life life) throws IOException {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -26,6 +27,8 @@ final class Purges {
     private Purges() {}
 
     private static void purge(Life life, Consumer<Sale> delete) {
+        // A purge waits only for an archiver that has reached the replica since its restart.
+        life.archiving.awaitRestorable(Instant.now());
         Sale sale = life.callers.sale(SECRET);
         life.callers.place(sale);
         life.anyNode().snapshot();
