@@ -132,6 +132,12 @@ install_kubernetes() {
     done
 }
 
+# An S3 server and its client, with which a test copies an archive. Debian has no package of SeaweedFS.
+install_s3() {
+    PATH=$tools/s3/bin:$PATH
+    has rclone weed || conda_install "$tools/s3" rclone=1.73 seaweedfs=4.18
+}
+
 # Points jdk25 at a JDK 25 or newer.
 install_jdk25() {
     jdk25=$(find_jdk 25 99)

@@ -246,7 +246,7 @@ final class KubernetesIT {
                         "PATH", directory.resolve("bin") + File.pathSeparator + System.getenv("PATH"),
                         "KUBECONFIG", servers.kubeconfig().toString(),
                         "ROLLOUT_TIMEOUT", "180",
-                        "REAL_KUBECTL", KubernetesServers.program("kubectl").toString(),
+                        "REAL_KUBECTL", InstalledPrograms.find("kubectl").toString(),
                         "JAVA",
                                 Path.of(System.getProperty("java.home"), "bin", "java")
                                         .toString(),

@@ -1,7 +1,6 @@
 package io.murmuration.bootstrap;
 
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,7 +8,6 @@ import io.murmuration.bootstrap.tls.SslContexts;
 import io.murmuration.bootstrap.tls.TestAuthority;
 import io.murmuration.bootstrap.tls.TestAuthority.Identity;
 import io.murmuration.testkit.jvm.FreePorts;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -21,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -40,22 +37,13 @@ final class KubernetesServers implements AutoCloseable {
     /** Skips the test if a program is not installed, except in CI. */
     KubernetesServers(Path directory) {
         Stream.of("etcd", "kube-apiserver", "kube-controller-manager", "kubectl", "openssl")
-                .forEach(KubernetesServers::program);
+                .forEach(InstalledPrograms::find);
         this.directory = directory;
         this.identity = new TestAuthority("kubernetes").issue(directory, "apiserver", "RSA", TestAuthority.tomorrow());
         this.http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .sslContext(SslContexts.fromPem(identity.ca()))
                 .build();
-    }
-
-    static Path program(String name) {
-        Optional<Path> found = Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-                .map(each -> Path.of(each, name).toAbsolutePath())
-                .filter(Files::isExecutable)
-                .findFirst();
-        assumeTrue(found.isPresent() || "true".equals(System.getenv("CI")), name + " is not installed");
-        return found.orElseThrow(() -> new AssertionError("CI must install " + name + "."));
     }
 
     Path kubeconfig() {
@@ -108,7 +96,8 @@ final class KubernetesServers implements AutoCloseable {
     }
 
     private void launch(String name, String... options) throws IOException {
-        List<String> command = new ArrayList<>(List.of(program(name).toString()));
+        List<String> command =
+                new ArrayList<>(List.of(InstalledPrograms.find(name).toString()));
         command.addAll(List.of(options));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs every command of the operations guide against node JVMs with TLS, DNS discovery and default timeouts. One client
+ * Runs the commands of the operations guide against node JVMs with TLS, DNS discovery and default timeouts. One client
  * process runs throughout, and checks what the application sees.
  */
 @Tag("slow")

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.murmuration.tool.OfflineCli;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -24,9 +22,6 @@ import java.util.regex.Pattern;
  * {@link RunbookHosts}, and exits on any other command.
  */
 final class RunbookShell implements AutoCloseable {
-    private static final Pattern HEADING_OR_BLOCK =
-            Pattern.compile("^#+ ([^\\n]+)$|^ *```\\w*\\n(.*?)^ *```$", Pattern.MULTILINE | Pattern.DOTALL);
-
     /** A call is two lines of tab-separated words, the variables and the command. An empty line ends it. */
     private static final String PRELUDE = """
             set -eu
@@ -43,23 +38,15 @@ final class RunbookShell implements AutoCloseable {
 
     private static final String END = "end of block";
 
-    private record Block(String heading, String script) {}
-
-    private final Deque<Block> blocks = new ArrayDeque<>();
-    private final Map<String, Block> followed = new HashMap<>();
+    private final Deque<RunbookBlock> blocks = new ArrayDeque<>();
+    private final Map<String, RunbookBlock> followed = new HashMap<>();
     private final RunbookHosts hosts;
     private final Process bash;
 
     RunbookShell(Path page, RunbookHosts hosts) throws IOException {
         this.hosts = hosts;
-        String heading = "";
-        for (Matcher found = HEADING_OR_BLOCK.matcher(Files.readString(page)); found.find(); ) {
-            if (found.group(1) != null) {
-                heading = found.group(1);
-            } else {
-                blocks.add(new Block(heading, found.group(2)));
-            }
-        }
+        blocks.addAll(RunbookBlock.allIn(page));
+        blocks.removeIf(block -> block.heading().equals(RunbookBlock.COPY_AN_ARCHIVE));
         ProcessBuilder builder = new ProcessBuilder("bash").redirectErrorStream(true);
         builder.environment().clear();
         bash = builder.start();
@@ -78,7 +65,7 @@ final class RunbookShell implements AutoCloseable {
 
     /** Repeats the next block until its output has all these patterns, whatever the exit codes. */
     void repeatUntil(String heading, String... patterns) {
-        Block block = next(heading);
+        RunbookBlock block = next(heading);
         await().pollInSameThread()
                 .pollInterval(Duration.ofMillis(500))
                 .atMost(TallyNodes.LONG)
@@ -93,13 +80,13 @@ final class RunbookShell implements AutoCloseable {
         assertThat(blocks).as("blocks that were not run").isEmpty();
     }
 
-    private Block next(String heading) {
-        assertThat(blocks).first().extracting(Block::heading).isEqualTo(heading);
+    private RunbookBlock next(String heading) {
+        assertThat(blocks).first().extracting(RunbookBlock::heading).isEqualTo(heading);
         followed.put(heading, blocks.element());
         return blocks.remove();
     }
 
-    private String run(Block block, boolean mustSucceed) throws IOException {
+    private String run(RunbookBlock block, boolean mustSucceed) throws IOException {
         // Bash reads the whole group before it runs it, which leaves its input free for the replies.
         send("{\n" + block.script() + "echo " + END + "\n}");
         StringBuilder output = new StringBuilder();
