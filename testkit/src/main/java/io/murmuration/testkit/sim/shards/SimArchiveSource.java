@@ -119,13 +119,11 @@ final class SimArchiveSource implements ArchiveSource {
 
     @Override
     public void pin(String node, Pins pins) throws Unavailable {
-        boolean released = pins.indices().values().stream().allMatch(index -> index == Long.MAX_VALUE);
-        if (released && follows) {
-            counts.add(Counted.TIMELINES);
-            counts.addIf(overtaken, Counted.GAPS);
-        }
-        follows = !released;
-        overtaken = false;
+        layout.logs().stream()
+                .map(pins.indices()::get)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .ifPresent(index -> countEnd(index == Long.MAX_VALUE));
         SimProcess process = simulation.process(node);
         var unused = ask(process, () -> {
             for (String group : layout.groups()) {
@@ -135,6 +133,16 @@ final class SimArchiveSource implements ArchiveSource {
             }
             return CompletableFuture.completedFuture(true);
         });
+    }
+
+    /** An archiver releases its pins when it ends a timeline. */
+    private void countEnd(boolean released) {
+        if (released && follows) {
+            counts.add(Counted.TIMELINES);
+            counts.addIf(overtaken, Counted.GAPS);
+        }
+        follows = !released;
+        overtaken = false;
     }
 
     /** The simulator has no actor that exports snapshots, so this reads the disk. */
