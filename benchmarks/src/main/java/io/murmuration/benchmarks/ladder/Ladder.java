@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,7 @@ final class Ladder {
     private final List<JvmNode> sides;
     private final int windows;
     private final int windowMillis;
+    private List<Integer> ports = List.of();
 
     /** The measurements. */
     interface Body {
@@ -54,7 +56,21 @@ final class Ladder {
     /** Runs the body with a side for each class path. */
     static void run(ClusterOptions options, List<String> classPaths, int windows, int windowMillis, Body body)
             throws Exception {
-        Setup setup = options.setup(JVM, settings(windowMillis));
+        run(options, Map.of(), classPaths, windows, windowMillis, body);
+    }
+
+    /** Likewise, with further settings for the nodes. */
+    static void run(
+            ClusterOptions options,
+            Map<String, String> more,
+            List<String> classPaths,
+            int windows,
+            int windowMillis,
+            Body body)
+            throws Exception {
+        Map<String, String> defaults = new HashMap<>(settings(windowMillis));
+        defaults.putAll(more);
+        Setup setup = options.setup(JVM, defaults);
         String[] settings =
                 setup.settings().entrySet().stream().map(each -> "-D" + each).toArray(String[]::new);
         try (JvmCluster jvms = JvmCluster.createIn(setup.folder())) {
@@ -89,9 +105,16 @@ final class Ladder {
 
     /** Starts and fills a service on each side. */
     void start(Service... services) throws Exception {
-        List<Integer> ports = FreePorts.take(3 * sides.size());
+        ports = FreePorts.take(6 * sides.size());
         askAll(side -> "start "
-                + JSON.valueToTree(new LadderProcess.Start(services[side], ports.subList(3 * side, 3 * side + 3))));
+                + JSON.valueToTree(new LadderProcess.Start(services[side], ports.subList(6 * side, 6 * side + 6))));
+    }
+
+    /** The admin APIs of the first side's nodes, which need {@code murmuration.bootstrap.management = on}. */
+    List<String> adminUrls() {
+        return ports.subList(3, 6).stream()
+                .map(port -> "http://127.0.0.1:" + port)
+                .toList();
     }
 
     /** Loads all sides at once. A load is a request of {@link LadderProcess} and the number in flight. */
@@ -116,6 +139,11 @@ final class Ladder {
 
     /** Returns the series of each side. A side runs only in its own windows, so its background work counts. */
     List<Series> measure(String load) throws Exception {
+        return measure(load, List.of());
+    }
+
+    /** Likewise, with further processes that belong to the first side, and are paused with it. */
+    List<Series> measure(String load, List<ProcessHandle> companions) throws Exception {
         Series own = new Series(new ArrayList<>());
         if (sides.size() == 1) {
             while (own.readings().size() <= windows) {
@@ -124,8 +152,9 @@ final class Ladder {
             return List.of(own);
         }
         Series other = new Series(new ArrayList<>());
-        try (Turns turns = new Turns(
-                () -> List.of(sides.get(0).handle()), () -> List.of(sides.get(1).handle()))) {
+        List<ProcessHandle> first = new ArrayList<>(companions);
+        first.add(sides.get(0).handle());
+        try (Turns turns = new Turns(() -> first, () -> List.of(sides.get(1).handle()))) {
             while (own.readings().size() <= windows) {
                 own.readings().add(turns.side(() -> window(0, load)));
                 other.readings().add(turns.base(() -> window(1, load)));

@@ -25,7 +25,7 @@ final class LadderProcess {
     private @Nullable RungCluster cluster;
     private @Nullable Recording recording;
 
-    /** The parent chooses the ports, so that two sides never take the same. */
+    /** The parent chooses the three remoting and three management ports, so that two sides never take the same. */
     record Start(Service service, List<Integer> ports) {}
 
     private LadderProcess(List<String> settings) {

@@ -36,6 +36,7 @@ final class RungCluster implements AutoCloseable {
             NAMES.forEach(each ->
                     options.add("-Dmurmuration.addresses." + each + "=127.0.0.1:" + ports.get(NAMES.indexOf(each))));
             options.add("-Dmurmuration.entities.storage=" + (service.rung().has(Feature.DISK) ? "disk" : "heap"));
+            options.add("-Dpekko.management.http.port=" + ports.get(NAMES.size() + NAMES.indexOf(name)));
             options.addAll(settings);
             return MurmurationNode.start(NodeConfig.load(options.toArray(String[]::new)));
         });
