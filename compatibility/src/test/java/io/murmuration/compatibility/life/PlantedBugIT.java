@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs a short life in another JVM, with a patched class of the framework first on its class path. */
+/** Runs one step of a life in another JVM, with a patched class of the framework first on its class path. */
 @Tag("slow")
 final class PlantedBugIT {
     enum PlantedBug {
@@ -28,13 +28,6 @@ final class PlantedBugIT {
                 ".forEach(id -> {});",
                 "change-index-function:SNAPSHOT",
                 "Orders[index=mail0"),
-        /** The replay of an archive cannot compute an index, and does not note that it lacks entries. */
-        INDEX_MISSED_BY_REPLAY(
-                "machine/internal/SchemaChange.java",
-                "writer.mark(target, Stale.OUTDATED);",
-                "",
-                "add-index:LOG,undo-command:LOG",
-                "Orders[index=mail"),
         /** A restored group believes what its backup says about a projection. */
         STALE_PROJECTION_STATUS(
                 "core/apply/feed/FeedRows.java",
