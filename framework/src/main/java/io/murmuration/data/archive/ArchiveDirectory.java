@@ -28,6 +28,9 @@ final class ArchiveDirectory implements Closeable {
     private static final DateTimeFormatter ID_TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
+    /** How late a base may be before pruning waits for it. */
+    private static final Duration BASE_DELAY = Duration.ofHours(1);
+
     private final Path directory;
     private final FileChannel lock;
     private final List<StoredTimeline> timelines = new ArrayList<>();
@@ -120,7 +123,8 @@ final class ArchiveDirectory implements Closeable {
     Instant plausible(Instant now, Duration baseEvery) {
         return timelines.stream()
                 .flatMap(timeline -> Stream.ofNullable(timeline.newestBaseAt(Instant.MAX)))
-                .map(newest -> newest.base().groups().get(0).taken().plus(baseEvery))
+                .map(newest ->
+                        newest.base().groups().get(0).taken().plus(baseEvery).plus(BASE_DELAY))
                 .max(Instant::compareTo)
                 .filter(now::isAfter)
                 .orElse(now);

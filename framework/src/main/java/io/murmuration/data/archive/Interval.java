@@ -70,7 +70,7 @@ public final class Interval {
 
     /** Reads one log after an index, up to the end of the chain. */
     public LogCursor read(int log, long after) throws IOException {
-        return new LogCursor(links, log, after);
+        return new LogCursor(links, until().toEpochMilli(), log, after);
     }
 
     int firstBase() {

@@ -9,6 +9,7 @@ import java.util.List;
 /** Reads the entries of one log from a chain of segments, a chunk at a time. Not thread-safe. */
 public final class LogCursor {
     private final List<Link> links;
+    private final long untilMillis;
     private final int log;
     private final ArrayDeque<Segment.Chunk> chunks = new ArrayDeque<>();
 
@@ -17,7 +18,8 @@ public final class LogCursor {
 
     private long after;
 
-    LogCursor(List<Link> links, int log, long after) throws IOException {
+    LogCursor(List<Link> links, long untilMillis, int log, long after) throws IOException {
+        this.untilMillis = untilMillis;
         this.links = links;
         this.log = log;
         this.after = after;
@@ -63,8 +65,8 @@ public final class LogCursor {
     }
 
     /**
-     * The latest time whose {@link Cut} leaves out an entry that {@link #next} has just returned. If the leader's clock
-     * was ahead of the archiver's, the entry's own timestamp would be too late.
+     * The latest restorable time whose {@link Cut} leaves out an entry that {@link #next} has just returned. If the
+     * leader's clock was ahead of the archiver's, the entry's own timestamp would be too late.
      */
     public Instant timeBefore(Entry entry) {
         long copied = links.subList(at, links.size()).stream()
@@ -72,6 +74,6 @@ public final class LogCursor {
                 .mapToLong(Link::endedMillis)
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
-        return Instant.ofEpochMilli(Math.min(entry.timeMillis(), copied) - 1);
+        return Instant.ofEpochMilli(Math.min(Math.min(entry.timeMillis(), copied) - 1, untilMillis));
     }
 }

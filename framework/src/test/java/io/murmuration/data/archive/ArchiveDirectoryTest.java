@@ -58,7 +58,7 @@ class ArchiveDirectoryTest {
 
     @Test
     void aClockThatJumpsAheadDoesNotPruneTheRetention() throws IOException {
-        restartWith(Duration.ofSeconds(40), Duration.ofHours(1));
+        restartWith(Duration.ofSeconds(40), Duration.ofDays(1));
         work(12);
         Instant oldest = rig.archive().intervals().get(0).from();
 

@@ -136,6 +136,16 @@ final class CutTest {
         assertThat(cutAt(cursor.timeBefore(entries.get(0)).toEpochMilli())).startsWith(0L);
     }
 
+    @Test
+    void theTimeBeforeAnEntryAfterTheLastCheckpointIsRestorable() throws IOException {
+        log.checkpoint(2_000);
+        log.command(0, 2_500);
+        log.withoutCheckpoint();
+        LogCursor cursor = interval().read(0, 0);
+
+        assertThat(cursor.timeBefore(cursor.next().get(0))).isEqualTo(Instant.ofEpochMilli(2_000));
+    }
+
     private Interval interval() throws IOException {
         return Archive.read(directory, line -> {}).intervals().get(0);
     }
