@@ -134,12 +134,13 @@ final class RestoreToTimeIT {
         JsonNode restored = restore(until, "--json").exits(0).json();
 
         assertThat(restored.path("groups")).hasSize(sharded ? 3 : 1);
-        assertThat(restored.path("warnings")).isEmpty();
+        assertThat(restored.path("warnings")).singleElement().asString().contains("discard them again");
         List<JsonNode> effects = effects();
         assertThat(effects)
                 .map(each -> each.path("origin").asText() + " "
                         + each.path("value").path("text").asText())
-                .containsExactlyInAnyOrder("pending early", "timer reminder", "indirect credit", "command late");
+                .containsExactlyInAnyOrder(
+                        "pending early", "timer reminder", "indirect credit", "command late", "discarded wrong");
         String pending = effects.stream()
                 .filter(each -> each.path("origin").asText().equals("pending"))
                 .map(each -> "early " + each.path("id").asText())
@@ -168,11 +169,12 @@ final class RestoreToTimeIT {
         result(bank.ask(new Pay("bob", "eve", 7), LONG));
         result(bank.ask(new Remind("dee", 0), LONG));
         result(bank.ask(new Notify("cy", "late"), LONG));
+        result(bank.ask(new Notify("cy", "wrong"), LONG));
+        discard(nodes, bank, "wrong");
         receiverIsUp = true;
         await().atMost(LONG).until(() -> delivered.size() == 4);
-        String effects = "effects --json " + (bank instanceof ShardedService ? "--service" : "--group") + " bank";
         await().atMost(LONG)
-                .until(() -> nodes.run("n1", effects)
+                .until(() -> nodes.run("n1", listing(bank))
                         .exits(0)
                         .json()
                         .findValues("key")
@@ -181,6 +183,23 @@ final class RestoreToTimeIT {
         follower.awaitNow();
         follower.stop();
         return highest;
+    }
+
+    private static String listing(GroupClient bank) {
+        return "effects --json " + (bank instanceof ShardedService ? "--service" : "--group") + " bank";
+    }
+
+    private static void discard(AdminNodes nodes, GroupClient bank, String key) {
+        String id = nodes.run("n1", listing(bank)).exits(0).json().findParents("key").stream()
+                .filter(effect -> effect.path("key").asText().endsWith(key))
+                .findFirst()
+                .orElseThrow()
+                .path("id")
+                .asText();
+        int shard = ShardedGroup.of("bank", machine(), new ShardSettings(3, 1)).shardOf("cy");
+        String group = bank instanceof ShardedService ? "bank-" + shard + "-of-3" : "bank";
+        nodes.run("n1", "effects discard", id, "--group", group, "--confirm", group)
+                .exits(0);
     }
 
     private void checkSuccessor(boolean sharded, long highest) throws IOException {

@@ -69,8 +69,9 @@ final class ContinuousBackup implements Archiver.Listener {
             throw CommandException.unusable(String.valueOf(refused.getMessage()));
         } catch (IOException failure) {
             throw CommandException.unusable("The archive " + out + " cannot be written (" + failure + "). What it"
-                    + " holds stays valid. Check the directory, and if its disk is full, enlarge that or lower"
-                    + " --retention. Then run the command again.");
+                    + " holds stays valid. Check the directory, and run the command again. If its disk is full,"
+                    + " enlarge that, or move the directory elsewhere, so that a new archive begins. A lower --retention"
+                    + " frees only what is older than a base backup, so lower --base-every with it.");
         } finally {
             ended.complete(true);
         }

@@ -2,10 +2,14 @@ package io.murmuration.tool.data;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.core.apply.Change;
+import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.SourcedCommand;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.data.archive.LogReplay;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.internal.Carrier;
@@ -21,9 +25,11 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Lists the effects that were delivered after a cut, as JSON Lines, because a restore cannot undo them. */
+/** Lists the effects that were delivered or discarded after a cut, as JSON Lines, for the operator to review. */
 final class DeliveredEffects implements Closeable {
     /** What the restored service does about an effect. */
     enum Origin {
@@ -34,7 +40,9 @@ final class DeliveredEffects implements Closeable {
         /** Likewise for a sent command or the result of an effect, which may be pending or follow from a timer. */
         INDIRECT,
         /** A caller's command that is undone has emitted it. */
-        COMMAND;
+        COMMAND,
+        /** It was not delivered, because an operator has discarded it or its timer. That is undone too. */
+        DISCARDED;
 
         String label() {
             return name().toLowerCase(Locale.ROOT);
@@ -42,7 +50,7 @@ final class DeliveredEffects implements Closeable {
     }
 
     /** The effects that one entry after the cut has emitted. */
-    private record Undelivered(Origin origin, long count) {}
+    private record Undelivered(Origin origin, @Nullable UUID cause, long count) {}
 
     private final Writer out;
     private final ArchivedValues values = new ArchivedValues(null);
@@ -59,25 +67,61 @@ final class DeliveredEffects implements Closeable {
         Payload[] applying = new Payload[1];
         replay.state().onResult(change -> {
             if (emitted(change) > 0) {
-                undelivered.put(change.meta().index(), new Undelivered(originOf(applying[0], change), emitted(change)));
+                UUID cause = applying[0] instanceof Payload.EffectCompleted completed ? completed.id() : null;
+                undelivered.put(
+                        change.meta().index(), new Undelivered(originOf(applying[0], change), cause, emitted(change)));
             }
         });
         replay.applyUntil(Long.MAX_VALUE, entry -> {
             progress.accept(entry);
             applying[0] = entry.payload().unevaluated();
-            PreparedEntry next =
-                    applying[0] instanceof Payload.Proposed ? null : PreparedEntry.of(entry, replay.state());
-            ManagedState.Effect effect = next == null ? null : next.effect();
-            if (next != null && effect != null && next.payload() instanceof Payload.EffectCompleted completed) {
-                Undelivered siblings = undelivered.remove(effect.index());
-                if (siblings != null && siblings.count() > 1) {
-                    undelivered.put(effect.index(), new Undelivered(siblings.origin(), siblings.count() - 1));
-                }
-                if (!isSentCommand(effect, completed)) {
-                    add(group, entry, effect, siblings == null ? Origin.PENDING : siblings.origin());
-                }
+            if (entry.payload() instanceof Payload.Proposed proposed) {
+                addIfDiscard(group, entry, proposed, replay.state().managed());
+            } else if (!(applying[0] instanceof Payload.Proposed)) {
+                addIfDelivery(group, PreparedEntry.of(entry, replay.state()), undelivered);
             }
         });
+    }
+
+    private void addIfDelivery(String group, PreparedEntry next, Map<Long, Undelivered> undelivered) {
+        ManagedState.Effect effect = next.effect();
+        if (effect == null || !(next.payload() instanceof Payload.EffectCompleted completed)) {
+            return;
+        }
+        Undelivered siblings = undelivered.remove(effect.index());
+        if (siblings != null && siblings.count() > 1) {
+            undelivered.put(effect.index(), new Undelivered(siblings.origin(), siblings.cause(), siblings.count() - 1));
+        }
+        if (!isSentCommand(effect, completed)) {
+            ObjectNode line = lineOf(
+                            group, effect.id().toString(), siblings == null ? Origin.PENDING : siblings.origin())
+                    .put("key", effect.key())
+                    .put("emitted", ArchiveTimes.format(effect.timeMillis()))
+                    .put("delivered", ArchiveTimes.format(next.entry().timeMillis()));
+            if (siblings != null && siblings.cause() != null) {
+                line.put("cause", siblings.cause().toString());
+            }
+            write(line, effect.value());
+        }
+    }
+
+    private void addIfDiscard(String group, Entry entry, Payload.Proposed proposed, ManagedTables pending) {
+        SystemCommand command = SystemCommand.of(SourcedCommand.unwrap(proposed.command()));
+        if (command == null) {
+            return;
+        }
+        ManagedState.Effect effect =
+                command.kind() == SystemCommand.Kind.DISCARD_EFFECT ? pending.effects.find(command.target()) : null;
+        ManagedState.Timer timer =
+                command.kind() == SystemCommand.Kind.DISCARD_TIMER ? pending.timers.named(command.target()) : null;
+        Encoded value = effect != null ? effect.value() : timer != null ? timer.command() : null;
+        if (value != null) {
+            write(
+                    lineOf(group, command.target(), Origin.DISCARDED)
+                            .put("timer", timer != null)
+                            .put("discarded", ArchiveTimes.format(entry.timeMillis())),
+                    value);
+        }
     }
 
     private static Origin originOf(Payload payload, Change change) {
@@ -104,17 +148,14 @@ final class DeliveredEffects implements Closeable {
                 || effect.value().equals(completed.result());
     }
 
-    private void add(String group, Entry completion, ManagedState.Effect effect, Origin origin) {
+    private ObjectNode lineOf(String group, String id, Origin origin) {
         counts.merge(origin, 1L, Long::sum);
-        ObjectNode line = Output.object()
-                .put("group", group)
-                .put("id", effect.id().toString())
-                .put("key", effect.key())
-                .put("origin", origin.label())
-                .put("emitted", ArchiveTimes.format(effect.timeMillis()))
-                .put("delivered", ArchiveTimes.format(completion.timeMillis()));
+        return Output.object().put("group", group).put("id", id).put("origin", origin.label());
+    }
+
+    private void write(ObjectNode line, Encoded value) {
         try {
-            out.write(values.show(effect.value(), line) + "\n");
+            out.write(values.show(value, line) + "\n");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -124,8 +165,8 @@ final class DeliveredEffects implements Closeable {
         return counts.getOrDefault(origin, 0L);
     }
 
-    long count() {
-        return counts.values().stream().mapToLong(Long::longValue).sum();
+    long delivered() {
+        return counts.values().stream().mapToLong(Long::longValue).sum() - count(Origin.DISCARDED);
     }
 
     @Override

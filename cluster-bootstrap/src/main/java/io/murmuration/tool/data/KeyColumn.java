@@ -143,8 +143,8 @@ final class KeyColumn {
         } else if (!unpartitioned.isEmpty()) {
             String separator = "'" + partitions.separator() + "'";
             options.warn("The key \"" + unpartitioned + "\" has no " + separator + ", so it is a partition of its own."
-                    + " That suits the entity of a tenant itself. For one that belongs to a tenant, build the key in the"
-                    + " query, as with tenant || " + separator + " || " + found + " as key.");
+                    + " That suits the entity of a tenant itself. For one that belongs to a tenant, build the"
+                    + " key in the query, as with tenant || " + separator + " || " + found + " as key.");
         } else if (role == Role.ROW && allNumbers && lengths.size() > 1) {
             options.warn(
                     "Rows are ordered by their keys as text, so 10 comes before 9. If your folds pad their keys, do"

@@ -97,6 +97,11 @@ public final class TimeRestore {
             backup.writeTo(file);
             List<String> warnings = new ArrayList<>(backup.warnings);
             reader.archive.problems().forEach(each -> warnings.add("The archive is damaged or incomplete: " + each));
+            if (effects.count(Origin.DISCARDED) > 0) {
+                warnings.add("Timers and effects that an operator has discarded after the time can be pending again: "
+                        + effects.count(Origin.DISCARDED) + ". The list of effects has them. Start the nodes with"
+                        + " --hold timers,effects, and discard them again.");
+            }
             Interval interval = cut.interval();
             reader.archive.timelines().stream()
                     .filter(later -> later.id().compareTo(interval.timeline().id()) > 0)
@@ -128,8 +133,8 @@ public final class TimeRestore {
         output.line(
                 "Effects delivered after that time, until the archive ends at %s: %,d.%s",
                 ArchiveTimes.format(cut.interval().until()),
-                effects.count(),
-                effects.count() == 0 ? "" : " They are listed in " + list + ".");
+                effects.delivered(),
+                effects.delivered() == 0 ? "" : " They are listed in " + list + ".");
         line(output, effects.count(Origin.PENDING), "were pending, and are delivered again with the same ids.");
         line(output, effects.count(Origin.TIMER), "came from timers, which can emit them again with NEW ids.");
         line(
