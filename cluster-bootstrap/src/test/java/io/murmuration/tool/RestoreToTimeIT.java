@@ -112,6 +112,16 @@ final class RestoreToTimeIT {
                 .map(command -> command.path("value").path("cents").asLong())
                 .containsExactly(100L, 30L, 666L, 5L);
         assertThat(changes.get(2).path("values").findValuesAsText("cents")).containsExactlyInAnyOrder("130", "796");
+        // The credit of 30 is undone only together with the payment that has sent it.
+        JsonNode payment = CommandRun.of("entity", "history", "bob", "--archive", archive(), "--json")
+                .exits(0)
+                .json()
+                .path("changes")
+                .get(0);
+        assertThat(changes.get(1).path("trigger").asText()).isEqualTo(sharded ? "sent" : "effect");
+        assertThat(changes.get(1).path("causeRestoreUntil").asText())
+                .isEqualTo(payment.path("restoreUntil").asText())
+                .endsWith("Z");
         String until = changes.get(2).path("restoreUntil").asText();
         assertThat(CommandRun.of(
                                 "entity",

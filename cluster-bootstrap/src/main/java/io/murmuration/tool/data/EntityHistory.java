@@ -1,14 +1,19 @@
 package io.murmuration.tool.data;
 
 import io.murmuration.core.apply.Change;
+import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.table.Row;
+import io.murmuration.data.archive.Cut;
 import io.murmuration.data.archive.Interval;
 import io.murmuration.data.archive.LogCursor;
 import io.murmuration.data.archive.LogReplay;
+import io.murmuration.data.archive.Timeline;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.StoredSchema;
 import java.io.IOException;
@@ -19,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +46,7 @@ final class EntityHistory {
      *
      * @param restoreUntil the latest time whose restore leaves it out
      * @param trigger how the command has reached the log
+     * @param cause the entry that has sent it, or emitted the effect whose result it is
      */
     record Item(
             Interval interval,
@@ -48,6 +55,7 @@ final class EntityHistory {
             long timeMillis,
             Instant restoreUntil,
             String trigger,
+            Source.@Nullable Dependency cause,
             @Nullable String caller,
             Encoded command,
             List<Value> values) {
@@ -120,6 +128,7 @@ final class EntityHistory {
         String group = base.groups().get(log).group();
         try (LogReplay replay = reader.replay(interval, base, log)) {
             Entry[] current = new Entry[1];
+            Source.Dependency[] cause = new Source.Dependency[1];
             replay.state().onResult(change -> {
                 Entry entry = current[0];
                 List<Value> values = isInRange(entry) ? valuesIn(change, replay) : List.of();
@@ -130,7 +139,8 @@ final class EntityHistory {
                             entry.index(),
                             entry.timeMillis(),
                             replay.timeBefore(entry),
-                            triggerOf(entry.payload().unevaluated()),
+                            triggerOf(entry),
+                            cause[0],
                             change.meta().caller().orElse(null),
                             change.command(),
                             values));
@@ -138,6 +148,7 @@ final class EntityHistory {
             });
             replay.applyUntil(last, entry -> {
                 current[0] = entry;
+                cause[0] = causeOf(entry, replay);
                 reader.reached("Replaying", group, entry);
             });
         }
@@ -167,9 +178,51 @@ final class EntityHistory {
         return part == null ? "" : part.owner().replaceFirst("^/", "");
     }
 
-    private static String triggerOf(Payload payload) {
+    private static Source.@Nullable Dependency causeOf(Entry entry, LogReplay replay) {
+        if (!(entry.payload().unevaluated() instanceof Payload.EffectCompleted)) {
+            return Cut.causeOf(entry);
+        }
+        ManagedState.Effect effect = PreparedEntry.of(entry, replay.state()).effect();
+        return effect == null
+                ? null
+                : new Source.Dependency(replay.state().blueprint().id(), effect.index());
+    }
+
+    /**
+     * The latest time whose restore also leaves out the caller's command that has led to a change. Null if a timer or
+     * an effect has, or the archive does not reach back to it.
+     */
+    static @Nullable Instant timeBeforeCause(Item item) throws IOException {
+        Interval interval = item.interval();
+        List<UUID> groups =
+                interval.timeline().logs().stream().map(Timeline.Log::groupId).toList();
+        for (Source.Dependency cause = item.cause(); cause != null; ) {
+            int log = groups.indexOf(cause.group());
+            if (log < 0
+                    || cause.index()
+                            <= interval.baseAt(interval.from())
+                                    .groups()
+                                    .get(log)
+                                    .index()) {
+                return null;
+            }
+            LogCursor cursor = interval.read(log, cause.index() - 1);
+            Entry entry = cursor.next().stream().findFirst().orElse(null);
+            if (entry == null || !(entry.payload().unevaluated() instanceof Payload.Proposed)) {
+                return null;
+            }
+            cause = Cut.causeOf(entry);
+            if (cause == null) {
+                return cursor.timeBefore(entry);
+            }
+        }
+        return null;
+    }
+
+    private static String triggerOf(Entry entry) {
+        Payload payload = entry.payload().unevaluated();
         if (payload instanceof Payload.Proposed) {
-            return "command";
+            return Cut.causeOf(entry) == null ? "command" : "sent";
         } else if (payload instanceof Payload.EffectCompleted) {
             return "effect";
         }

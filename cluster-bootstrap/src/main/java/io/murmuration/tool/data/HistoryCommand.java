@@ -137,13 +137,10 @@ public final class HistoryCommand implements Callable<Integer> {
         return result;
     }
 
-    private static void add(ObjectNode json, EntityHistory.Item item, ArchivedValues values) {
+    private static void add(ObjectNode json, EntityHistory.Item item, ArchivedValues values) throws IOException {
         json.put("time", ArchiveTimes.format(item.timeMillis()))
-                .put(
-                        "restoreUntil",
-                        item.restoreUntil().isBefore(item.interval().from())
-                                ? null
-                                : ArchiveTimes.format(item.restoreUntil()))
+                .put("restoreUntil", restorable(item.restoreUntil(), item))
+                .put("causeRestoreUntil", restorable(EntityHistory.timeBeforeCause(item), item))
                 .put("group", item.group())
                 .put("index", item.index())
                 .put("trigger", item.trigger())
@@ -161,6 +158,10 @@ public final class HistoryCommand implements Callable<Integer> {
                 values.show(each.value(), value);
             }
         }
+    }
+
+    private static @Nullable String restorable(@Nullable Instant time, EntityHistory.Item item) {
+        return time == null || time.isBefore(item.interval().from()) ? null : ArchiveTimes.format(time);
     }
 
     private void print(ObjectNode result) {
@@ -222,11 +223,23 @@ public final class HistoryCommand implements Callable<Integer> {
         }
         output.line(
                 "    index %d of %s; %s",
-                change.path("index").asLong(),
-                change.path("group").asText(),
-                change.hasNonNull("restoreUntil")
-                        ? "undo with --until " + change.path("restoreUntil").asText()
-                        : "before the restorable times");
+                change.path("index").asLong(), change.path("group").asText(), advice(change));
+    }
+
+    /** Only a caller's command is gone after a restore to just before it. Other work is pending then. */
+    private static String advice(JsonNode change) {
+        if (!change.hasNonNull("restoreUntil")) {
+            return "before the restorable times";
+        }
+        String until = "--until " + change.path("restoreUntil").asText();
+        if (change.path("trigger").asText().equals("command")) {
+            return "undo with " + until;
+        }
+        return until + " runs it again; "
+                + (change.hasNonNull("causeRestoreUntil")
+                        ? "undo its cause with --until "
+                                + change.path("causeRestoreUntil").asText()
+                        : "to undo it, go back to before its cause");
     }
 
     private static String describe(JsonNode shown) {

@@ -81,7 +81,7 @@ public record Cut(Interval interval, Instant time, Interval.Base base, List<Long
     }
 
     /** The entry of another shard that was committed before this one was proposed, or null. */
-    private static Source.@Nullable Dependency causeOf(Entry entry) {
+    public static Source.@Nullable Dependency causeOf(Entry entry) {
         Payload payload = entry.payload().unevaluated();
         if (payload instanceof Payload.Aborted aborted) {
             payload = aborted.original();
