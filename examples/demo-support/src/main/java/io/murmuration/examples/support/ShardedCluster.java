@@ -10,16 +10,26 @@ import io.murmuration.testkit.jvm.JvmNode;
 import io.murmuration.tool.MurmurationCommand;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
-/** Runs a sharded service on a {@link DemoCluster}, and kills and verifies its members. Not thread-safe. */
+/**
+ * Runs a sharded service on a {@link DemoCluster}, and kills, upgrades, restores and verifies its members. Not
+ * thread-safe.
+ */
 public final class ShardedCluster implements AutoCloseable {
     private final JvmCluster jvms;
     private final DemoCluster cluster;
-    private final MurmurationNode client;
-    private final ShardedService service;
+    private final ShardedGroup<?> group;
+    private MurmurationNode client;
+    private ShardedService service;
+    private int commands;
 
     /**
      * Starts the nodes and the client.
@@ -31,8 +41,13 @@ public final class ShardedCluster implements AutoCloseable {
     public ShardedCluster(JvmCluster jvms, ShardedGroup<?> group, Class<?> main, IntFunction<List<String>> jvmOptions)
             throws IOException {
         this.jvms = jvms;
+        this.group = group;
         String role = group.role().orElseThrow();
         cluster = new DemoCluster(jvms, "n", main, List.of("-Dpekko.cluster.roles=[" + role + "]"));
+        start(jvmOptions);
+    }
+
+    private void start(IntFunction<List<String>> jvmOptions) {
         for (int index = 0; index < cluster.nodes().size(); index++) {
             cluster.begin(cluster.nodes().get(index), jvmOptions.apply(index).toArray(String[]::new));
         }
@@ -67,6 +82,64 @@ public final class ShardedCluster implements AutoCloseable {
         return node;
     }
 
+    /** Restarts one node after the other with other JVM options, each once {@code ok-to-stop} agrees. */
+    public void deploy(IntFunction<List<String>> jvmOptions, Consumer<String> restarted) {
+        for (int index = 0; index < cluster.nodes().size(); index++) {
+            JvmNode node = cluster.nodes().get(index);
+            awaitSuccess(beginRemote("ok-to-stop", node.name(), "--wait"));
+            node.terminate();
+            node.awaitExit(Calls.TIMEOUT);
+            cluster.begin(node, jvmOptions.apply(index).toArray(String[]::new)).awaitReady(Calls.TIMEOUT);
+            restarted.accept(node.name());
+        }
+    }
+
+    /** Closes the client, and kills every node. */
+    public void killAll() {
+        client.close();
+        cluster.nodes().forEach(JvmNode::kill);
+    }
+
+    /** Follows {@link #killAll}. */
+    public void deleteData() throws IOException {
+        for (JvmNode node : cluster.nodes()) {
+            try (Stream<Path> files = Files.walk(node.folder())) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    /** Follows {@link #deleteData}. Restores each node from a backup, and starts the nodes and a new client. */
+    public void restore(Path backup, IntFunction<List<String>> jvmOptions) {
+        String members = "--members=" + String.join(",", cluster.members());
+        cluster.nodes().stream()
+                .map(node -> beginTool(
+                        "restore", backup.toString(), "--data-dir=" + node.folder(), "--node=" + node.name(), members))
+                .toList()
+                .forEach(ShardedCluster::awaitSuccess);
+        start(node -> Stream.concat(jvmOptions.apply(node).stream(), Stream.of("-Dmurmuration.bootstrap-mode=never"))
+                .toList());
+    }
+
+    /** Starts a {@code murmuration} command in its own JVM, with 256 MB of heap. */
+    public JvmNode beginTool(String... arguments) {
+        return jvms.node(arguments[0] + "-" + ++commands, Tool.class, arguments).begin();
+    }
+
+    /** Likewise, for a command that contacts the nodes. */
+    public JvmNode beginRemote(String... arguments) {
+        return beginTool(cluster.command(arguments).toArray(String[]::new));
+    }
+
+    /** Throws unless the command exits with 0. */
+    public static void awaitSuccess(JvmNode command) {
+        if (command.awaitExit(Calls.TIMEOUT) != 0) {
+            throw new IllegalStateException("A murmuration command has failed." + command.output());
+        }
+    }
+
     /** Reads a route of the first node's admin API. */
     public InputStream get(String path) throws IOException {
         return cluster.get(path);
@@ -74,12 +147,7 @@ public final class ShardedCluster implements AutoCloseable {
 
     /** Throws unless all members of each shard have the same state, and their indices match their rows. */
     public void verify() {
-        String[] arguments =
-                cluster.command("verify", "--service", service.group()).toArray(String[]::new);
-        JvmNode verify = jvms.node("verify", Tool.class, arguments).begin();
-        if (verify.awaitExit(Calls.TIMEOUT) != 0) {
-            throw new IllegalStateException("murmuration verify has failed." + verify.output());
-        }
+        awaitSuccess(beginRemote("verify", "--service", service.group()));
     }
 
     @Override

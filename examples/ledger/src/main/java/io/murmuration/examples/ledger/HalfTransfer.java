@@ -2,7 +2,7 @@ package io.murmuration.examples.ledger;
 
 import io.murmuration.machine.Command;
 
-/** Gives {@code demo --plant-bug} an internal command that unbalances the books. The service does not use it. */
+/** Gives the demos' bugs an internal command that unbalances the books. The service does not use it. */
 public final class HalfTransfer {
     private HalfTransfer() {}
 

@@ -1,7 +1,9 @@
 package io.murmuration.examples.ledger;
 
 import io.murmuration.examples.ledger.Tenant.Booked;
+import io.murmuration.examples.ledger.Tenant.Transfer;
 import io.murmuration.machine.Entities;
+import io.murmuration.machine.Rows;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
@@ -12,7 +14,12 @@ public final class Ledger {
     private Ledger() {}
 
     static StateMachine<Entities<Tenant>> machine() {
-        return Tenant.kind()
+        return machine(Tenant::transfer);
+    }
+
+    /** The bad release of {@code demo --undo} passes another fold. */
+    public static StateMachine<Entities<Tenant>> machine(Rows.Fold<Tenant, Transfer, String> transfer) {
+        return Tenant.kind(transfer)
                 .kind("accounts", Account.kind())
                 .partitionedAt('/')
                 .publishing(Booked.class, Duration.ofDays(7), 1L << 30)

@@ -91,19 +91,19 @@ public record Tenant(int accounts) {
 
     public record Total(int accounts, long sum) {}
 
-    /** The event of each change to balances. */
-    public record Booked(String id, List<Leg> legs, String memo, Optional<String> caller) {}
+    /** The event of each change to balances. Its log index tells whether a restore keeps it. */
+    public record Booked(String id, long index, List<Leg> legs, String memo, Optional<String> caller) {}
 
     private static final Table<Payment> PAYMENTS = Table.of("payments", Payment.class);
     private static final Table<Boolean> RECEIVED = Table.of("received", Boolean.class);
 
-    static EntityBuilder<Tenant> kind() {
+    static EntityBuilder<Tenant> kind(Rows.Fold<Tenant, Transfer, String> transfer) {
         return Entities.startingFrom(new Tenant(0), Change.class, Change::tenant)
                 .table(PAYMENTS)
                 .table(RECEIVED)
                 .calling(Create.class, Post.class, Release.class, ShowAccount.class, Accounts.class)
                 .onRows(Open.class, Tenant::open)
-                .onRows(Transfer.class, Tenant::transfer)
+                .onRows(Transfer.class, transfer)
                 .onRows(Capture.class, Tenant::capture)
                 .onRows(Pay.class, Tenant::pay)
                 .onRows(Resend.class, Tenant::resend)
@@ -124,7 +124,7 @@ public record Tenant(int accounts) {
         return Applied.of(new Tenant(accounts + 1));
     }
 
-    private Applied<Tenant, String> transfer(Rows rows, Transfer transfer, Meta meta) {
+    public Applied<Tenant, String> transfer(Rows rows, Transfer transfer, Meta meta) {
         String id = meta.id().toString();
         return Applied.of(this, id).publish(book(rows, meta, transfer.tenant, id, transfer.legs, transfer.memo));
     }
@@ -132,7 +132,7 @@ public record Tenant(int accounts) {
     /** If an account rejects its leg, the whole command is rejected with that reason, and nothing changes. */
     private static Booked book(Rows rows, Meta meta, String tenant, String id, List<Leg> legs, String memo) {
         legs.forEach(leg -> rows.call(new Post(tenant, leg.account, leg.amount, id, memo)));
-        return new Booked(id, legs, memo, meta.caller());
+        return new Booked(id, meta.index(), legs, memo, meta.caller());
     }
 
     private static List<Leg> move(long amount, String from, String to) {

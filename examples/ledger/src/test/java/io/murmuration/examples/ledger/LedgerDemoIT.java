@@ -43,6 +43,23 @@ final class LedgerDemoIT {
                 .doesNotContain("OK: ");
     }
 
+    @Test
+    void aRestoreUndoesABadRelease() {
+        assertThat(demo(0, "demo", "--undo", "--operations", "1000"))
+                .containsSubsequence(
+                        "and the archiver with SIGKILL",
+                        "Deployed the bad release on n3",
+                        "finds no gap",
+                        "/fees, which got 2",
+                        "Deleted every data directory",
+                        "stops at index",
+                        "match the model",
+                        "return their first result",
+                        "apply again",
+                        "match the model",
+                        "OK: ");
+    }
+
     private String demo(int exitCode, String... arguments) {
         try (JvmCluster jvms = JvmCluster.createIn(directory)) {
             JvmNode demo = jvms.node("demo", Main.class, arguments).begin();

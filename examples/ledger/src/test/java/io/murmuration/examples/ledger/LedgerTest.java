@@ -84,7 +84,7 @@ final class LedgerTest {
         Transfer rent = transfer(new Leg("ann", -31), new Leg("bob", 30), new Leg("bank", 1));
         var kit = FUNDED.when(
                 rent,
-                then -> then.thenPublished(new Booked(then.reply(), rent.legs(), "Rent", Optional.of("acme/kim"))));
+                then -> then.thenPublished(new Booked(then.reply(), 5, rent.legs(), "Rent", Optional.of("acme/kim"))));
         assertThat(books(kit, "acme")).isEqualTo("ann=69 bank=-99 bob=30");
         assertThat(statement(kit, "ann"))
                 .extracting(Line::caller)

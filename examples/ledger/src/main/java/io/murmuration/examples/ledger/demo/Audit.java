@@ -40,7 +40,11 @@ final class Audit {
         }
         List<Posting> expected = model.postingsOf(auditor.tenant());
         requireSame("statements", expected, lines);
-        requireSame("events", expected, events(auditor, expected.size()));
+        List<JsonNode> events = events(auditor, expected.size());
+        requireSame(
+                "events",
+                expected,
+                events.stream().flatMap(event -> legsIn(event).stream()).toList());
         return lines.size();
     }
 
@@ -64,16 +68,24 @@ final class Audit {
         return lines;
     }
 
-    private static List<Posting> events(Caller auditor, int legs) {
+    /** Reads a tenant's events from the oldest, until they have so many legs. */
+    static List<JsonNode> events(Caller auditor, int legs) {
         var feed = auditor.send("GET", LedgerApi.FEED + "?after=oldest", null, () -> {
             AtomicInteger read = new AtomicInteger();
-            return line -> read.addAndGet(legsIn(line).size()) >= legs;
+            return line -> read.addAndGet(legsIn(dataOf(line)).size()) >= legs;
         });
-        return feed.body().lines().flatMap(line -> legsIn(line).stream()).toList();
+        return feed.body()
+                .lines()
+                .map(Audit::dataOf)
+                .filter(data -> data.has("value"))
+                .toList();
     }
 
-    private static List<Posting> legsIn(String line) {
-        JsonNode event = Caller.parse(line.startsWith("data:") ? line.substring("data:".length()) : "{}");
+    private static JsonNode dataOf(String line) {
+        return Caller.parse(line.startsWith("data:") ? line.substring("data:".length()) : "{}");
+    }
+
+    private static List<Posting> legsIn(JsonNode event) {
         List<Posting> legs = new ArrayList<>();
         for (JsonNode leg : event.at("/value/legs")) {
             String account = leg.path("account").asText();

@@ -46,6 +46,13 @@ record Caller(List<URI> nodes, String tenant, String user, String token, String 
         }
     }
 
+    /** A command with its idempotency key, which it keeps if it is sent again. */
+    record Request(Caller user, String path, Map<String, ?> body, String key) {
+        Response send() {
+            return user.send("POST", "/v1/tenants/" + user.tenant + path, body, key, () -> line -> true);
+        }
+    }
+
     static Caller of(List<URI> nodes, Issuer issuer, String tenant, String user) {
         return new Caller(nodes, tenant, user, issuer.token(tenant, user), "*/*");
     }
@@ -59,13 +66,17 @@ record Caller(List<URI> nodes, String tenant, String user, String token, String 
         return tenant + "/" + user;
     }
 
-    /** The path is below that of the tenant, as in the next three methods. */
+    /** The path is below that of the tenant, as in the next four methods. */
     JsonNode get(String path) {
         return send("GET", "/v1/tenants/" + tenant + path, null).json();
     }
 
     Response post(String path, Map<String, ?> body) {
-        return send("POST", "/v1/tenants/" + tenant + path, body);
+        return request(path, body).send();
+    }
+
+    Request request(String path, Map<String, ?> body) {
+        return new Request(this, path, body, UUID.randomUUID().toString());
     }
 
     Response delete(String path) {
@@ -94,13 +105,18 @@ record Caller(List<URI> nodes, String tenant, String user, String token, String 
      * to read of a stream.
      */
     Response send(String method, String target, @Nullable Map<String, ?> body, Supplier<Predicate<String>> end) {
+        return send(method, target, body, UUID.randomUUID().toString(), end);
+    }
+
+    private Response send(
+            String method, String target, @Nullable Map<String, ?> body, String key, Supplier<Predicate<String>> end) {
         String text = body == null ? "" : JSON.valueToTree(body).toString();
         HttpRequest.Builder request = HttpRequest.newBuilder()
                 .method(method, HttpRequest.BodyPublishers.ofString(text))
                 .header("Authorization", "Bearer " + token)
                 .header("Accept", accept)
                 .header("Content-Type", "application/json")
-                .header("Idempotency-Key", UUID.randomUUID().toString())
+                .header("Idempotency-Key", key)
                 .timeout(ATTEMPT);
         return Calls.until(
                 method + " " + target + " gets no answer",

@@ -13,6 +13,7 @@ import io.murmuration.testkit.jvm.JvmChild;
 final class DemoNode {
     static final ShardedGroup<?> SERVICE = Ledger.service().onRole("ledger");
     static final String UNSCOPED = "demo.unscoped";
+    static final String BAD_RELEASE = "demo.bad-release";
 
     private DemoNode() {}
 
@@ -20,7 +21,7 @@ final class DemoNode {
         JvmChild.endWithParent();
         MurmurationNode.run(arguments, node -> {
             Tokens tokens = Tokens.start(node);
-            GroupClient ledger = node.start(SERVICE);
+            GroupClient ledger = node.start(Boolean.getBoolean(BAD_RELEASE) ? BadRelease.SERVICE : SERVICE);
             HttpApi api =
                     Boolean.getBoolean(UNSCOPED) ? unscoped(node, ledger, tokens) : LedgerApi.of(node, ledger, tokens);
             JvmChild.ready(api.bind().uri().toString());

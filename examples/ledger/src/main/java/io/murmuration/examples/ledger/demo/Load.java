@@ -1,16 +1,22 @@
 package io.murmuration.examples.ledger.demo;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.examples.ledger.Tenant.Leg;
 import io.murmuration.examples.ledger.Tenant.Pay;
 import io.murmuration.examples.ledger.Tenant.Status;
+import io.murmuration.examples.ledger.demo.Caller.Request;
 import io.murmuration.examples.ledger.demo.Caller.Response;
+import io.murmuration.examples.support.Attempts;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
@@ -22,10 +28,20 @@ final class Load {
     static final String FEES = "fees";
 
     private static final String MISSING = "missing";
+    private static final String DEPOSIT = "Deposit";
     private static final Pattern REFUND = Pattern.compile("The payment (\\S+) was refunded");
     private static final List<String> CUSTOMERS = List.of("ann", "bob", "cy", "dee", "eve");
 
+    /** A deposit, transfer or payment that the ledger has booked under an id. */
+    record Receipt(Request request, String id, Instant acknowledged) {
+        boolean isDeposit() {
+            return DEPOSIT.equals(request.body().get("memo"));
+        }
+    }
+
     private final List<Caller> users;
+    private final Queue<Receipt> receipts = new ConcurrentLinkedQueue<>();
+    private final Map<String, Caller> longHolds = new ConcurrentHashMap<>();
     private final Model model;
     private final AtomicInteger begun = new AtomicInteger();
     private final Map<String, Integer> outcomes = new ConcurrentHashMap<>();
@@ -64,6 +80,25 @@ final class Load {
         return begun.get();
     }
 
+    /** Waits until so many operations have begun. Each request has a timeout, so a load that stalls fails. */
+    void await(CompletableFuture<Void> done, int count) {
+        while (begun() < count && !done.isDone()) {
+            Attempts.sleep(20);
+        }
+        if (done.isDone()) {
+            done.join();
+        }
+    }
+
+    List<Receipt> receipts() {
+        return List.copyOf(receipts);
+    }
+
+    /** The users of the holds that last longer than a demo, by the holds' paths. The load has ended each of them. */
+    Map<String, Caller> longHolds() {
+        return Map.copyOf(longHolds);
+    }
+
     Map<String, Integer> outcomes() {
         return new TreeMap<>(outcomes);
     }
@@ -88,23 +123,43 @@ final class Load {
 
     /** Returns the id of the transfer, which must succeed. */
     static String credit(Caller user, String account, long amount, String memo) {
+        return idIn(creditRequest(user, account, amount, memo).send());
+    }
+
+    private static Request creditRequest(Caller user, String account, long amount, String memo) {
         List<Leg> legs = List.of(new Leg(BANK, -amount), new Leg(account, amount));
-        return user.post("/transfers", Map.of("legs", legs, "memo", memo))
-                .json()
-                .asText();
+        return user.request("/transfers", Map.of("legs", legs, "memo", memo));
+    }
+
+    /** Returns the id of a transfer, or of a settled or refunded payment. Throws for any other response. */
+    static String idIn(Response response) {
+        Matcher refund = REFUND.matcher(response.body());
+        if (response.status() == 409 && refund.find()) {
+            return refund.group(1);
+        }
+        JsonNode reply = response.json();
+        return (reply.isObject() ? reply.required("id") : reply).asText();
+    }
+
+    private String booked(Request request, Response response) {
+        String id = idIn(response);
+        receipts.add(new Receipt(request, id, Instant.now()));
+        return id;
     }
 
     private String deposit(Caller user, String to, long amount) {
-        model.moved(user.tenant(), credit(user, to, amount, "Deposit"), amount, BANK, to, user.name());
+        Request request = creditRequest(user, to, amount, DEPOSIT);
+        model.moved(user.tenant(), booked(request, request.send()), amount, BANK, to, user.name());
         return "deposited";
     }
 
     private String transfer(Caller user, List<Leg> legs) {
-        Response response = user.post("/transfers", Map.of("legs", legs, "memo", "Transfer"));
+        Request request = user.request("/transfers", Map.of("legs", legs, "memo", "Transfer"));
+        Response response = request.send();
         if (isDeclined(response)) {
             return "declined";
         }
-        model.transferred(user.tenant(), response.json().asText(), legs, user.name());
+        model.transferred(user.tenant(), booked(request, response), legs, user.name());
         return "transferred";
     }
 
@@ -117,7 +172,9 @@ final class Load {
         String id = held.json().asText();
         if (ending == 0) {
             return "expired";
-        } else if (ending == 1) {
+        }
+        longHolds.put(holds + "/" + id, user);
+        if (ending == 1) {
             Response captured = user.post(holds + "/" + id + "/capture", Map.of("to", to));
             if (captured.ok() || !to.equals(MISSING)) {
                 captured.json();
@@ -130,16 +187,15 @@ final class Load {
     }
 
     private String pay(Caller user, Pay pay) {
-        Response response = user.post(
+        Request request = user.request(
                 "/accounts/" + pay.account() + "/payments",
                 Map.of("toTenant", pay.toTenant(), "to", pay.to(), "amount", pay.amount()));
+        Response response = request.send();
         if (isDeclined(response)) {
             return "declined";
         }
-        Matcher refund = REFUND.matcher(response.body());
-        boolean refunded = response.status() == 409 && refund.find();
-        String id = refunded ? refund.group(1) : response.json().required("id").asText();
-        Status status = refunded ? Status.REFUNDED : Status.SETTLED;
+        String id = booked(request, response);
+        Status status = response.ok() ? Status.SETTLED : Status.REFUNDED;
         Status expected = model.paid(pay, id, user.name());
         if (status != expected) {
             throw new IllegalStateException(pay + " is " + status + ", but should be " + expected + ".");

@@ -7,6 +7,7 @@ import io.murmuration.examples.ledger.Tenant.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -43,6 +44,28 @@ final class Model {
         moved(pay.toTenant(), id, pay.amount(), Tenant.CLEARING, pay.to(), "");
         moved(pay.tenant(), id, pay.amount(), Tenant.TRANSIT, Tenant.CLEARING, "");
         return Status.SETTLED;
+    }
+
+    /** Returns the model of the same accounts, had only these operations run. A payment has all of its steps. */
+    Model withOnly(Set<String> ids) {
+        Model part = new Model();
+        part.overdrafts.putAll(overdrafts);
+        postings.stream().filter(each -> ids.contains(each.id())).forEach(part.postings::add);
+        return part;
+    }
+
+    /** Adds an operation of another model under a new id. */
+    void repeated(Model other, String id, String newId) {
+        other.postings.stream()
+                .filter(each -> each.id().equals(id))
+                .forEach(it -> postings.add(new Posting(it.tenant(), it.account(), newId, it.amount(), it.caller())));
+    }
+
+    long balanceOf(String tenant, String account) {
+        return postingsOf(tenant).stream()
+                .filter(each -> each.account().equals(account))
+                .mapToLong(Posting::amount)
+                .sum();
     }
 
     List<Posting> postingsOf(String tenant) {
