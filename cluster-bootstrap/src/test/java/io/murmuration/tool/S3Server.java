@@ -64,7 +64,7 @@ final class S3Server implements AutoCloseable {
                 .atMost(AdminNodes.LONG.multipliedBy(2))
                 .failFast(() -> !process.isAlive())
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .untilAsserted(() -> new Socket(InetAddress.getByName("127.0.0.1"), ports.get(0)).close());
+                .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), ports.get(0)).close());
     }
 
     /** With an endpoint and static keys, rclone contacts no other host. */

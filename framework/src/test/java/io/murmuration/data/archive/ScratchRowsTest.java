@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +46,7 @@ final class ScratchRowsTest {
         assertThat(directory).isEmptyDirectory();
     }
 
-    private static void compare(ScratchRows rows, TreeMap<byte[], byte[]> model, Random random) {
+    private static void compare(ScratchRows rows, NavigableMap<byte[], byte[]> model, Random random) {
         byte[] from = key(random);
         byte[] until = key(random);
         assertThat(rows.get(from)).isEqualTo(model.getOrDefault(from, Row.DELETED));
