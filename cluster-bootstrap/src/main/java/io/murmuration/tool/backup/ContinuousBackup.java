@@ -70,8 +70,8 @@ final class ContinuousBackup implements Archiver.Listener {
         } catch (IOException failure) {
             throw CommandException.unusable("The archive " + out + " cannot be written (" + failure + "). What it"
                     + " holds stays valid. Check the directory, and run the command again. If its disk is full,"
-                    + " enlarge that, or move the directory elsewhere, so that a new archive begins. A lower --retention"
-                    + " frees only what is older than a base backup, so lower --base-every with it.");
+                    + " enlarge that, or move the directory elsewhere, so that a new archive begins. A lower"
+                    + " --retention frees only what is older than an existing base backup.");
         } finally {
             ended.complete(true);
         }

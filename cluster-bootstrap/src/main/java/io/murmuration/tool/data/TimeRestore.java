@@ -91,7 +91,7 @@ public final class TimeRestore {
 
     private Result write(ArchiveReader reader, @Nullable Instant time, Path file, Path list) throws IOException {
         Intervals intervals = new Intervals(reader.archive, timeline);
-        Cut cut = time == null ? Cut.latest(intervals.latest()) : Cut.at(intervals.covering(time), time);
+        Cut cut = time == null ? Cut.latest(intervals.latestWithoutLoss()) : Cut.at(intervals.covering(time), time);
         try (DeliveredEffects effects = new DeliveredEffects(list)) {
             CutBackup backup = new CutBackup(reader, cut, effects);
             backup.writeTo(file);

@@ -4,6 +4,7 @@ import io.murmuration.BackupInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,6 +29,8 @@ public final class Archive {
 
     private final List<String> damage = new ArrayList<>();
     private final Map<String, Long> highestIndices = new HashMap<>();
+
+    private long newestCheckpointMillis = Link.NO_CHECKPOINT;
 
     private Archive(Path directory) {
         this.directory = directory;
@@ -55,6 +58,7 @@ public final class Archive {
         try {
             Segment segment = file.describe();
             Link link = Link.of(file, segment);
+            newestCheckpointMillis = Math.max(newestCheckpointMillis, link.beganMillis());
             Segment.Base base = segment.base();
             segments.computeIfAbsent(segment.timeline(), first -> new ArrayList<>())
                     .add(base == null || isPresent(file, base) ? link : link.withoutBase());
@@ -115,6 +119,11 @@ public final class Archive {
             damage.add(String.valueOf(damaged.getMessage()));
         }
         return found;
+    }
+
+    /** Whether some checkpoint is after this time, even one that cannot be restored. */
+    boolean continuesAfter(Instant time) {
+        return newestCheckpointMillis > time.toEpochMilli();
     }
 
     public Path directory() {

@@ -201,7 +201,7 @@ public final class Archiver implements Closeable {
                         .equals(timeline.logs().stream()
                                 .map(Timeline.Log::group)
                                 .toList())) {
-            return end(current, "The service was restored with other shards, partitions or replicas.");
+            return end(current, "The service now has other shards, partitions or replicas.");
         }
         BaseDownload finished = base != null && base.isComplete() ? base : null;
         Segment.Checkpoint previous = current.files().lastCheckpoint();

@@ -74,7 +74,7 @@ public record Cut(Interval interval, Instant time, Interval.Base base, List<Long
                 interval, time, base, ordered.stream().map(log -> log.index).toList());
     }
 
-    private static List<Long> indicesAt(Interval interval, int position) throws IOException {
+    static List<Long> indicesAt(Interval interval, int position) throws IOException {
         return Objects.requireNonNull(
                         interval.links.get(position).file().describe().checkpoint())
                 .indices();

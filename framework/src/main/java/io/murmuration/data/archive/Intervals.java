@@ -1,6 +1,9 @@
 package io.murmuration.data.archive;
 
+import io.murmuration.BackupInfo;
+import java.io.IOException;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -44,6 +47,37 @@ public final class Intervals {
             throw ambiguous("The latest time", rivals);
         }
         return latest;
+    }
+
+    /** Like {@link #latest}, unless that would silently lose data that the archive has. */
+    public Interval latestWithoutLoss() throws IOException {
+        Interval latest = latest();
+        if (candidates.size() == archive.intervals().size()
+                && archive.continuesAfter(latest.until())
+                && !archive.problems().isEmpty()) {
+            throw refusal("The archive has later commands than it can restore. To do without them, pass --until "
+                    + latest.until() + ".");
+        }
+        for (Interval earlier : candidates) {
+            if (startsOver(latest, earlier)) {
+                throw refusal("The latest time is ambiguous, because the newest timeline does not continue an earlier"
+                        + " one. Its cluster may have started empty. The archive can restore "
+                        + list(List.of(earlier, latest)) + ". Choose one with --timeline.");
+            }
+        }
+        return latest;
+    }
+
+    /** A restore, a recovery and a resharding all continue at higher indices. */
+    private static boolean startsOver(Interval later, Interval earlier) throws IOException {
+        int logs = later.timeline().logs().size();
+        long first = later.baseAt(later.from()).groups().stream()
+                .limit(logs)
+                .mapToLong(BackupInfo::index)
+                .max()
+                .orElse(0);
+        return Collections.disjoint(later.timeline().logs(), earlier.timeline().logs())
+                && first <= Collections.max(Cut.indicesAt(earlier, earlier.lastCheckpoint()));
     }
 
     public Interval covering(Instant time) throws NotRestorable {

@@ -13,6 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class IntervalsTest {
     @TempDir
@@ -134,6 +136,41 @@ final class IntervalsTest {
 
         assertRefused(7_000, "is in a gap", "Cause 2.");
         assertThat(new Intervals(read(), null).latest().timeline()).isEqualTo(later.timeline);
+    }
+
+    @Test
+    void theLatestTimeIsRefusedIfDamageHidesLaterCommands() throws IOException {
+        assertThat(new Intervals(read(), null).latestWithoutLoss().until()).isEqualTo(Instant.ofEpochMilli(6_000));
+        Files.delete(log.files.get(4).path());
+
+        assertThatThrownBy(() -> new Intervals(read(), null).latestWithoutLoss())
+                .hasMessageContainingAll("--until 1970-01-01T00:00:04Z", "is missing");
+        assertThat(Cut.at(
+                                new Intervals(read(), null).covering(Instant.ofEpochMilli(4_000)),
+                                Instant.ofEpochMilli(4_000))
+                        .indices())
+                .containsExactly(2L, 2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10})
+    void theLatestTimeIsRefusedIfAnotherClusterHasStartedBelowTheOldIndices(int entries) throws IOException {
+        WrittenTimeline other = new WrittenTimeline(directory, 2, 1);
+        for (int count = 0; count < entries; count++) {
+            other.command(0, 7_000);
+        }
+        other.base();
+        other.checkpoint(9_000);
+
+        if (entries == 1) {
+            assertThatThrownBy(() -> new Intervals(read(), null).latestWithoutLoss())
+                    .hasMessageContainingAll("started empty", log.timeline.id(), "--timeline");
+        } else {
+            assertThat(new Intervals(read(), null).latestWithoutLoss().timeline())
+                    .isEqualTo(other.timeline);
+        }
+        assertThat(new Intervals(read(), log.timeline.id()).latestWithoutLoss().timeline())
+                .isEqualTo(log.timeline);
     }
 
     @Test
