@@ -72,11 +72,13 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                 String.format(
                         Locale.ROOT,
                         "This node holds %s (%,d timers and %,d effects are pending). A node without that setting does"
-                                + " not. Review the work with \"murmuration timers\", \"effects\" and \"projections\"."
+                                + " not. Review the work with %s, %s and \"murmuration projections\"."
                                 + " To release a kind, remove it from %s and restart the nodes.",
                         HeldWork.words(view.held()),
                         view.timers(),
                         view.effects(),
+                        Remedy.command("timers"),
+                        Remedy.command("effects"),
                         HeldWork.KEY));
     }
 
