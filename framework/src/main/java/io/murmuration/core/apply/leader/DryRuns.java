@@ -288,7 +288,7 @@ final class DryRuns {
                 dropIfModified(speculative);
                 return count == 1 ? postponed.result : next.result(count - 1, replaced);
             }
-            if (queued.payload() instanceof Payload.Held) {
+            if (TimerHold.isParking(queued.payload())) {
                 replaced.put(entry.index(), entry.payload());
             }
             Payload evaluated = speculative.takeEvaluated(entry.payload());

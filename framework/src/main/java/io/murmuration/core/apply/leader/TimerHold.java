@@ -25,11 +25,17 @@ public final class TimerHold {
         return new Payload.Held(firing, PARKED);
     }
 
+    /** Whether {@link #parking} has made this payload. */
+    static boolean isParking(Payload payload) {
+        return payload instanceof Payload.Held held && held.hold().equals(PARKED);
+    }
+
     /**
      * Returns an entry that fires the timer which this one would park, if that is the framework's; or else this one.
      */
     static Entry exempting(Entry entry, AppliedState<?> state) {
         if (!(entry.payload() instanceof Payload.Held held)
+                || !isParking(held)
                 || !state.blueprint().machine().options().entities()) {
             return entry;
         }
