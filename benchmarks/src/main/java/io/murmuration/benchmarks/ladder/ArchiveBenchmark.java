@@ -117,7 +117,7 @@ final class ArchiveBenchmark implements Callable<Integer> {
 
     private void measureRestore(ArchiveTool tool, Series archived) throws IOException {
         Costs log = archived.readings().get(archived.readings().size() - 1);
-        Restore base = tool.restore(tool.earliestTime());
+        tool.requireNoGap();
         Restore all = tool.restore("latest");
         Checks.check(all.entries() >= log.commands(), all + " lacks some of the " + log.commands() + " commands.");
         // The warm-up was slower, and would flatter the restore.
@@ -125,9 +125,7 @@ final class ArchiveBenchmark implements Callable<Integer> {
         print(
                 "The log has %,d commands. They took %.1f s, or %.1f s at the rate of the windows.",
                 log.commands(), log.nanos() / 1e9, written);
-        print(
-                "Restore: %.1f s, ratio %.1f to that rate. The base alone takes %.1f s.",
-                all.seconds(), written / all.seconds(), base.seconds());
+        print("Restore: %.1f s, ratio %.1f to that rate.", all.seconds(), written / all.seconds());
     }
 
     private static Duration cpuOf(JvmNode process) {

@@ -81,10 +81,9 @@ final class ArchiveTool implements AutoCloseable {
     }
 
     /** Throws if the archive has a gap, because the archiver has then skipped work. */
-    String earliestTime() throws IOException {
+    void requireNoGap() throws IOException {
         JsonNode intervals = run("check-backup", archive.toString(), "--json").findPath("intervals");
         Checks.check(intervals.size() == 1, "The archive has a gap: " + intervals);
-        return intervals.get(0).required("from").asText();
     }
 
     Restore restore(String until) throws IOException {
