@@ -92,7 +92,7 @@ public final class Archiver implements Closeable {
         this.directory = directory;
         this.settings = settings;
         this.host = host;
-        this.start = new TimelineStart(host);
+        this.start = new TimelineStart(host, directory);
         this.roundAt = host.nanos().getAsLong();
         this.timelineBeganAt = roundAt;
         StoredTimeline newest = directory.newest();

@@ -16,10 +16,12 @@ final class TimelineStart {
     static final long READY_WAIT_NANOS = 15_000_000_000L;
 
     private final Archiver.Host host;
+    private final ArchiveDirectory directory;
     private @Nullable Long unreadySince;
 
-    TimelineStart(Archiver.Host host) {
+    TimelineStart(Archiver.Host host, ArchiveDirectory directory) {
         this.host = host;
+        this.directory = directory;
     }
 
     /** Returns a position of each log. */
@@ -58,7 +60,9 @@ final class TimelineStart {
         long now = host.nanos().getAsLong();
         long since = unreadySince == null ? now : unreadySince;
         unreadySince = since;
-        if (readiness == Readiness.PLAIN_STATE || now - since >= READY_WAIT_NANOS) {
+        // A restored service may take long, and an archiver that has worked before must not give up on it.
+        boolean isFirstRun = directory.newest() == null;
+        if (readiness == Readiness.PLAIN_STATE || (isFirstRun && now - since >= READY_WAIT_NANOS)) {
             throw new ArchiveRefused(why);
         }
         return new Unavailable(why);

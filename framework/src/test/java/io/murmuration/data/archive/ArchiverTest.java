@@ -306,6 +306,21 @@ class ArchiverTest {
     }
 
     @Test
+    void waitsForARestoredServiceThatIsSlowToLogResults() throws IOException {
+        rig.rounds(3);
+        cluster.second.id = UUID.randomUUID();
+        cluster.second.readiness = Readiness.NO_SCHEMA;
+        rig.rounds(10);
+        assertThat(rig.progress).contains("has not stored the schema");
+
+        cluster.second.readiness = Readiness.READY;
+        rig.rounds(3);
+
+        assertThat(ArchivePaths.timelines(rig.out)).hasSize(2);
+        rig.assertCurrent();
+    }
+
+    @Test
     void continuesAfterAKillAtAnyRequest(@TempDir Path copies) throws IOException {
         rig.settings = new Archiver.Settings("s", INTERVAL, Duration.ofSeconds(20), Duration.ofSeconds(20), 1 << 20);
         List<Path> killed = new ArrayList<>();
