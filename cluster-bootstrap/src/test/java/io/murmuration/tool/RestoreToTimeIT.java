@@ -145,13 +145,10 @@ final class RestoreToTimeIT {
 
         assertThat(restored.path("groups")).hasSize(sharded ? 3 : 1);
         assertThat(restored.path("warnings")).singleElement().asString().contains("discard them again");
-        List<JsonNode> effects = effects();
-        assertThat(effects)
-                .map(each -> each.path("origin").asText() + " "
-                        + each.path("value").path("text").asText())
+        assertThat(origins())
                 .containsExactlyInAnyOrder(
                         "pending early", "timer reminder", "indirect credit", "command late", "discarded wrong");
-        String pending = effects.stream()
+        String pending = effects().stream()
                 .filter(each -> each.path("origin").asText().equals("pending"))
                 .map(each -> "early " + each.path("id").asText())
                 .findFirst()
@@ -159,7 +156,8 @@ final class RestoreToTimeIT {
         assertThat(delivered).contains(pending);
         delivered.clear();
         checkSuccessor(sharded, highest);
-        assertThat(delivered).containsExactly(pending);
+        assertThat(delivered).contains(pending).hasSize(3);
+        checkSecondRestore(until);
         checkRefusals(until);
     }
 
@@ -181,18 +179,22 @@ final class RestoreToTimeIT {
         result(bank.ask(new Notify("cy", "late"), LONG));
         result(bank.ask(new Notify("cy", "wrong"), LONG));
         discard(nodes, bank, "wrong");
+        deliverAll(nodes, bank, 4);
+        long highest = result(bank.ask(new Deposit("ann", 5), LONG));
+        follower.awaitNow();
+        follower.stop();
+        return highest;
+    }
+
+    private void deliverAll(AdminNodes nodes, GroupClient bank, int count) {
         receiverIsUp = true;
-        await().atMost(LONG).until(() -> delivered.size() == 4);
+        await().atMost(LONG).until(() -> delivered.size() == count);
         await().atMost(LONG)
                 .until(() -> nodes.run("n1", listing(bank))
                         .exits(0)
                         .json()
                         .findValues("key")
                         .isEmpty());
-        long highest = result(bank.ask(new Deposit("ann", 5), LONG));
-        follower.awaitNow();
-        follower.stop();
-        return highest;
     }
 
     private static String listing(GroupClient bank) {
@@ -212,7 +214,7 @@ final class RestoreToTimeIT {
                 .exits(0);
     }
 
-    private void checkSuccessor(boolean sharded, long highest) throws IOException {
+    private void checkSuccessor(boolean sharded, long highest) throws Exception {
         Path directory = Files.createDirectory(root.resolve("new"));
         CommandRun.of(
                         "restore",
@@ -223,6 +225,7 @@ final class RestoreToTimeIT {
                         "--members=n1",
                         "--advance-index=0")
                 .exits(0);
+        receiverIsUp = false;
         try (AdminNodes nodes = new AdminNodes(directory, "n1")) {
             GroupClient bank = start(nodes, sharded);
 
@@ -234,8 +237,29 @@ final class RestoreToTimeIT {
             // The shards' sequence numbers continue, so this is not taken for a duplicate.
             result(bank.ask(new Pay("bob", "ann", 2), LONG));
             await().atMost(LONG).until(() -> result(bank.query(new Balance("ann"), LONG)) == 133);
-            await().atMost(LONG).until(() -> !delivered.isEmpty());
+
+            result(bank.ask(new Notify("cy", "unarchived"), LONG));
+            ArchiveFollower follower = new ArchiveFollower(nodes, "n1", archive());
+            follower.awaitNow();
+            result(bank.ask(new Notify("cy", "again"), LONG));
+            deliverAll(nodes, bank, 3);
+            follower.awaitNow();
+            follower.stop();
         }
+    }
+
+    /** What the first restored service has delivered stays delivered too. */
+    private void checkSecondRestore(String until) throws IOException {
+        Files.move(backup(), root.resolve("first"));
+
+        JsonNode restored = restore(until, "--json").exits(0).json();
+
+        assertThat(origins())
+                .hasSize(8)
+                .contains("unknown unarchived", "command again")
+                .filteredOn("pending early"::equals)
+                .hasSize(2);
+        assertThat(restored.path("warnings").toString()).contains("lacks the effects that were delivered between");
     }
 
     private void checkRefusals(String until) throws IOException {
@@ -286,6 +310,13 @@ final class RestoreToTimeIT {
         }
         delivered.add(mail.text() + " " + delivery.id());
         return CompletableFuture.completedFuture(null);
+    }
+
+    private List<String> origins() throws IOException {
+        return effects().stream()
+                .map(each -> each.path("origin").asText() + " "
+                        + each.path("value").path("text").asText())
+                .toList();
     }
 
     private List<JsonNode> effects() throws IOException {

@@ -10,6 +10,8 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.data.archive.DamagedFile;
+import io.murmuration.data.archive.Interval;
 import io.murmuration.data.archive.LogReplay;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.internal.Carrier;
@@ -21,12 +23,15 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the effects that were delivered or discarded after a cut, as JSON Lines, for the operator to review. */
@@ -42,7 +47,9 @@ final class DeliveredEffects implements Closeable {
         /** A caller's command that is undone has emitted it. */
         COMMAND,
         /** It was not delivered, because an operator has discarded it or its timer. That is undone too. */
-        DISCARDED;
+        DISCARDED,
+        /** It was emitted in a gap of the archive, or before a resharding. */
+        UNKNOWN;
 
         String label() {
             return name().toLowerCase(Locale.ROOT);
@@ -52,6 +59,10 @@ final class DeliveredEffects implements Closeable {
     /** The effects that one entry after the cut has emitted. */
     private record Undelivered(Origin origin, @Nullable UUID cause, long count) {}
 
+    /** The index and the log's time at which a group is cut. */
+    private record End(long index, long timeMillis) {}
+
+    private final Map<String, End> ends = new HashMap<>();
     private final Writer out;
     private final ArchivedValues values = new ArchivedValues(null);
     private final Map<Origin, Long> counts = new EnumMap<>(Origin.class);
@@ -62,6 +73,27 @@ final class DeliveredEffects implements Closeable {
 
     /** Continues a replay that has reached the cut, to the end of its log. */
     void addAfterCut(LogReplay replay, String group, Consumer<Entry> progress) throws IOException {
+        ends.put(
+                group,
+                new End(replay.state().applied().index(), replay.state().time().millis()));
+        add(replay, group, effect -> true, progress);
+    }
+
+    /** Runs the replay of a later interval, which may be that of a restored service. */
+    private void addAfterGap(LogReplay replay, String group, Consumer<Entry> progress) throws IOException {
+        End end = ends.get(group);
+        // The indices of a cluster that has started empty are low too, but its times are not.
+        add(
+                replay,
+                group,
+                effect -> end != null && effect.index() <= end.index() && effect.timeMillis() <= end.timeMillis(),
+                progress);
+    }
+
+    /** {@code wasPending} decides for the effects that the replay begins with. */
+    private void add(
+            LogReplay replay, String group, Predicate<ManagedState.Effect> wasPending, Consumer<Entry> progress)
+            throws IOException {
         // By the index of their entry. The backlog bounds them.
         Map<Long, Undelivered> undelivered = new HashMap<>();
         Payload[] applying = new Payload[1];
@@ -78,12 +110,16 @@ final class DeliveredEffects implements Closeable {
             if (entry.payload() instanceof Payload.Proposed proposed) {
                 addIfDiscard(group, entry, proposed, replay.state().managed());
             } else if (!(applying[0] instanceof Payload.Proposed)) {
-                addIfDelivery(group, PreparedEntry.of(entry, replay.state()), undelivered);
+                addIfDelivery(group, PreparedEntry.of(entry, replay.state()), undelivered, wasPending);
             }
         });
     }
 
-    private void addIfDelivery(String group, PreparedEntry next, Map<Long, Undelivered> undelivered) {
+    private void addIfDelivery(
+            String group,
+            PreparedEntry next,
+            Map<Long, Undelivered> undelivered,
+            Predicate<ManagedState.Effect> wasPending) {
         ManagedState.Effect effect = next.effect();
         if (effect == null || !(next.payload() instanceof Payload.EffectCompleted completed)) {
             return;
@@ -93,8 +129,9 @@ final class DeliveredEffects implements Closeable {
             undelivered.put(effect.index(), new Undelivered(siblings.origin(), siblings.cause(), siblings.count() - 1));
         }
         if (!isSentCommand(effect, completed)) {
-            ObjectNode line = lineOf(
-                            group, effect.id().toString(), siblings == null ? Origin.PENDING : siblings.origin())
+            Origin origin =
+                    siblings != null ? siblings.origin() : wasPending.test(effect) ? Origin.PENDING : Origin.UNKNOWN;
+            ObjectNode line = lineOf(group, effect.id().toString(), origin)
                     .put("key", effect.key())
                     .put("emitted", ArchiveTimes.format(effect.timeMillis()))
                     .put("delivered", ArchiveTimes.format(next.entry().timeMillis()));
@@ -158,6 +195,38 @@ final class DeliveredEffects implements Closeable {
             out.write(values.show(value, line) + "\n");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Continues the list through the intervals that follow the cut's, and returns the last one. A damaged file shortens
+     * the list, but does not fail the restore.
+     */
+    Interval addLaterIntervals(ArchiveReader reader, Interval ofCut, List<String> warnings) throws IOException {
+        Interval last = ofCut;
+        for (Interval later : reader.archive.intervals().stream()
+                .sorted(Comparator.comparing(Interval::from))
+                .toList()) {
+            if (later.from().isAfter(last.until())) {
+                warnings.add(
+                        "The list lacks the effects that were delivered between " + ArchiveTimes.format(last.until())
+                                + " and " + ArchiveTimes.format(later.from()) + ", which the archive does not cover.");
+                addInterval(reader, later, warnings);
+                last = later;
+            }
+        }
+        return last;
+    }
+
+    private void addInterval(ArchiveReader reader, Interval interval, List<String> warnings) throws IOException {
+        for (int log = 0; log < interval.timeline().logs().size(); log++) {
+            String group = interval.timeline().logs().get(log).group();
+            try (LogReplay replay = reader.replay(interval, interval.baseAt(interval.from()), log)) {
+                addAfterGap(replay, group, entry -> reader.reached("Listing the later effects of", group, entry));
+            } catch (DamagedFile damaged) {
+                warnings.add(damaged.getMessage() + " The backup does not need it, but the list lacks later effects of "
+                        + group + " in timeline " + interval.name() + ".");
+            }
         }
     }
 

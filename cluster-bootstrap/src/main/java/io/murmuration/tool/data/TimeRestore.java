@@ -42,7 +42,8 @@ public final class TimeRestore {
             description = "With --until, the history to use if the archive has several of that time.")
     private @Nullable String timeline;
 
-    private record Result(Cut cut, CutBackup backup, DeliveredEffects effects, List<String> warnings) {}
+    private record Result(
+            Cut cut, CutBackup backup, DeliveredEffects effects, Instant listedUntil, List<String> warnings) {}
 
     /** Whether any of the options is given. */
     public boolean isRequested() {
@@ -96,15 +97,15 @@ public final class TimeRestore {
             CutBackup backup = new CutBackup(reader, cut, effects);
             backup.writeTo(file);
             List<String> warnings = new ArrayList<>(backup.warnings);
+            Interval listed = effects.addLaterIntervals(reader, cut.interval(), warnings);
             reader.archive.problems().forEach(each -> warnings.add("The archive is damaged or incomplete: " + each));
             if (effects.count(Origin.DISCARDED) > 0) {
                 warnings.add("Timers and effects that an operator has discarded after the time can be pending again: "
                         + effects.count(Origin.DISCARDED) + ". The list of effects has them. Start the nodes with"
                         + " --hold timers,effects, and discard them again.");
             }
-            Interval interval = cut.interval();
             reader.archive.timelines().stream()
-                    .filter(later -> later.id().compareTo(interval.timeline().id()) > 0)
+                    .filter(later -> later.id().compareTo(listed.timeline().id()) > 0)
                     .findFirst()
                     .ifPresent(later -> warnings.add("The archive continues in timeline " + later.id() + ". Its"
                             + " commands are not in the backup, and its effects are not in the list."));
@@ -112,7 +113,7 @@ public final class TimeRestore {
                     .filter(stop -> time != null && stop.timeMillis() > time.toEpochMilli())
                     .forEach(stop -> warnings.add(stop.group() + " ends with a later timestamp, because its leader's"
                             + " clock was ahead of the archiver's. That entry was committed before the time."));
-            return new Result(cut, backup, effects, warnings);
+            return new Result(cut, backup, effects, listed.until(), warnings);
         }
     }
 
@@ -132,7 +133,7 @@ public final class TimeRestore {
         DeliveredEffects effects = result.effects();
         output.line(
                 "Effects delivered after that time, until the archive ends at %s: %,d.%s",
-                ArchiveTimes.format(cut.interval().until()),
+                ArchiveTimes.format(result.listedUntil()),
                 effects.delivered(),
                 effects.delivered() == 0 ? "" : " They are listed in " + list + ".");
         line(output, effects.count(Origin.PENDING), "were pending, and are delivered again with the same ids.");
@@ -142,6 +143,7 @@ public final class TimeRestore {
                 effects.count(Origin.INDIRECT),
                 "came from sent commands or results of effects, which can do so too.");
         line(output, effects.count(Origin.COMMAND), "came from commands that are now undone.");
+        line(output, effects.count(Origin.UNKNOWN), "were emitted in a gap of the archive, or before a resharding.");
         result.warnings().forEach(warning -> output.progress("Warning: " + warning));
         output.line(
                 "Next, run this for each member: murmuration restore %s --data-dir DIR --node NAME --members LIST",
@@ -170,7 +172,7 @@ public final class TimeRestore {
         }
         ObjectNode effects = json.putObject("effects")
                 .put("file", list.toString())
-                .put("until", ArchiveTimes.format(cut.interval().until()));
+                .put("until", ArchiveTimes.format(result.listedUntil()));
         for (Origin origin : Origin.values()) {
             effects.put(origin.label(), result.effects().count(origin));
         }
