@@ -47,8 +47,10 @@ public sealed interface ElectionMessage
      * @param writing whether an entry or any other record is waiting for the disk
      * @param written the sequence number of the last write of any kind that the Store has acknowledged
      * @param pieces a count that rises while a large entry makes progress toward a follower
+     * @param starting whether Log has yet to learn from a leader that it has all committed entries
      */
-    record LogHealth(EntryId last, long commit, boolean writing, long written, long pieces) implements Local {}
+    record LogHealth(EntryId last, long commit, boolean writing, long written, long pieces, boolean starting)
+            implements Local {}
 
     /** A step of a leadership transfer, from Log. */
     record TransferStep(long term, HandOverStep step) implements Local {}

@@ -172,6 +172,7 @@ public final class ElectionDriver implements Effect.Port {
             return core.steppedDown(m.term(), now);
         } else if (message instanceof ElectionMessage.LogHealth m) {
             core.pieceProgress(m.pieces());
+            core.logIsStarting(m.starting());
             return core.logPulse(m.last(), m.commit(), m.writing(), m.written(), now);
         } else if (message instanceof ElectionMessage.MachineHealth m) {
             return core.machinePulse(m.applied(), now);

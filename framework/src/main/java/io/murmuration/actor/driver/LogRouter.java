@@ -135,7 +135,12 @@ final class LogRouter implements Port {
     @Override
     public void logHealth(Effect.LogPulse effect) {
         host.toElection(new ElectionMessage.LogHealth(
-                effect.last(), effect.commit(), effect.writing(), effect.written(), effect.pieces()));
+                effect.last(),
+                effect.commit(),
+                effect.writing(),
+                effect.written(),
+                effect.pieces(),
+                effect.starting()));
     }
 
     @Override

@@ -214,6 +214,11 @@ public final class Election {
         state.stalls.pieceProgress(count);
     }
 
+    /** Takes whether Log has yet to learn that it has caught up since its start. Called before {@code logPulse}. */
+    public void logIsStarting(boolean starting) {
+        state.logIsStarting = starting;
+    }
+
     /**
      * Takes the Log's answer to a health probe, given the index up to which the log is on disk.
      *

@@ -40,6 +40,8 @@ final class ElectionState {
      * successor.
      */
     boolean retiring;
+    /** Only an AppendEntries ends this, and a quiescent leader sends none. */
+    boolean logIsStarting;
     /** Whether this node is drained, so that its priority counts as 0. */
     boolean prioritySuspended;
 

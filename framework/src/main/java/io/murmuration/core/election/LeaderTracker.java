@@ -110,6 +110,7 @@ final class LeaderTracker {
         boolean quiescent = heartbeat.doze()
                 && state.settings.mayQuiesce()
                 && !state.retiring
+                && !state.logIsStarting
                 && state.fences.standsAt(state.term())
                 && state.stalls.settled(now);
         quiescence = quiescent ? new Unanswered(from, heartbeat) : null;

@@ -186,12 +186,14 @@ public sealed interface Effect {
      * @param written the sequence number of the last completed write of any kind
      * @param writing whether an entry or any other record is waiting for the disk
      * @param pieces a count that rises while a large entry makes progress toward a follower
+     * @param starting whether the log has yet to learn from a leader that it has all committed entries
      */
-    record LogPulse(EntryId last, long commit, long durable, long written, boolean writing, long pieces)
+    record LogPulse(
+            EntryId last, long commit, long durable, long written, boolean writing, long pieces, boolean starting)
             implements Effect {
-        /** Creates the answer of a log that has sent no pieces. */
+        /** Creates the answer of a log that has caught up, and has sent no pieces. */
         public LogPulse(EntryId last, long commit, long durable, long written, boolean writing) {
-            this(last, commit, durable, written, writing, 0);
+            this(last, commit, durable, written, writing, 0, false);
         }
 
         /** Creates the answer of a log that writes only entries. */

@@ -267,7 +267,13 @@ final class LogState {
     void reportHealth() {
         boolean writing = !durability.isIdle() || tail.last().index() > durability.durable();
         emit(new Effect.LogPulse(
-                tail.last(), commit, durability.durable(), durability.answered(), writing, pieceProgress));
+                tail.last(),
+                commit,
+                durability.durable(),
+                durability.answered(),
+                writing,
+                pieceProgress,
+                startup.isAwaited()));
     }
 
     void emit(Effect effect) {

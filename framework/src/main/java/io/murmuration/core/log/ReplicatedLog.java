@@ -499,6 +499,11 @@ public final class ReplicatedLog {
         state.metadata().results().add(hash);
     }
 
+    /** Whether this log has yet to learn from a leader that it has all committed entries. */
+    public boolean isStarting() {
+        return state.startup().isAwaited();
+    }
+
     /** Answers Election's health probe. */
     public List<Effect> pulse() {
         state.reportHealth();

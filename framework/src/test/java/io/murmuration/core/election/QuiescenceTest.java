@@ -404,6 +404,18 @@ final class QuiescenceTest {
     }
 
     @Test
+    void restartedFollowerStaysAwakeUntilItsLogHasHeardTheLeader() {
+        Rig rig = follower();
+        rig.election.logIsStarting(true);
+        assertThat(said(rig.receivesAndSettles(N2, new Heartbeat(1, 5, true))))
+                .containsExactly(new HeartbeatReply(1, 5, END, 5, true, 0, false));
+
+        rig.election.logIsStarting(false);
+        assertThat(said(rig.receivesAndSettles(N2, new Heartbeat(1, 6, true))))
+                .containsExactly(new HeartbeatReply(1, 6, END, 5, true, 0, true));
+    }
+
+    @Test
     void quiescentFollowerWakesWhenItsHealthProbesGoUnanswered() {
         Rig rig = follower();
         rig.passes(T.multipliedBy(2));

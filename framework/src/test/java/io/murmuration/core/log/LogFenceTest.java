@@ -203,7 +203,11 @@ class LogFenceTest {
     void answersAHealthProbe() {
         ReplicatedLog log = Logs.follower(1, entries(1, 1));
 
-        assertThat(log.pulse()).containsExactly(new Effect.LogPulse(id(1, 1), 0, 1, 0));
+        assertThat(log.pulse()).containsExactly(new Effect.LogPulse(id(1, 1), 0, 1, 0, false, 0, true));
+
+        log.receive(peer("l"), append(1, 1, id(1, 1), List.of(), 1), 0);
+
+        assertThat(log.pulse()).containsExactly(new Effect.LogPulse(id(1, 1), 1, 1, 0, false, 0, false));
     }
 
     @Test

@@ -33,6 +33,10 @@ final class QuiescenceMutants {
                         .patch(LEADER_TRACKER, "= StallDetector.STALL_TIMEOUTS;", "= 1_000_000;")
                         .caughtByUnitTest("io.murmuration.core.election.QuiescenceTest"
                                 + "#quiescentFollowerNeitherCampaignsNorGrantsPreVotesForFiveTimeouts"),
+                Mutant.of("restarted follower quiesces at once", QUIESCENCE, "it never reports that it has caught up")
+                        .patch(LEADER_TRACKER, "&& !state.logIsStarting", "")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.scenario.IdleRestartScenariosTest"
+                                + "#itCatchesUpHoweverSoonItRestartsAgain"),
                 Mutant.of("quiescent follower ignores a silent node", QUIESCENCE, "a dead leader is detected late")
                         .patch(LEADER_TRACKER, "if (last == null || !last", "if (node != null || last == null || !last")
                         .amongGroups(GROUPS)

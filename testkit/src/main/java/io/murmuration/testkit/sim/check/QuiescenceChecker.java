@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.check;
 
+import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -8,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a quiescent replica wakes soon after a replica that it relies on stops. Runs with network faults, slow
- * mailboxes, pauses or clock drift are not checked, because only a longer fallback timeout applies there. Not
- * thread-safe.
+ * Checks that a quiescent replica has caught up, and wakes soon after a replica that it relies on stops. Runs with
+ * network faults, slow mailboxes, pauses or clock drift are not checked for the latter, because only a longer fallback
+ * timeout applies there. Not thread-safe.
  */
 public final class QuiescenceChecker {
     private static final List<Fault> DELAYING_FAULTS = List.of(
@@ -57,6 +58,11 @@ public final class QuiescenceChecker {
     void quiesced(SimNode node, List<String> nodes) {
         if (!nodes.isEmpty() && quiescent[node.number()] == null) {
             quiescences++;
+            ReplicatedLog log = node.log();
+            if (log != null && log.isStarting()) {
+                throw Invariant.WAKES.violatedBy(node.label() + " has become quiescent before its log has heard the"
+                        + " leader, so it stays unready until the next command.");
+            }
         }
         quiescent[node.number()] = nodes.isEmpty() ? null : new Quiescent(nodes);
     }

@@ -49,7 +49,7 @@ public enum Invariant {
                     + " an election timeout, plus three fsyncs if the run delays those (thesis 3.10)."),
     OWN_GROUP("A group accepts no message, record or command of another group."),
     NEIGHBOURS_LIVE("Stopping a replica does not affect the other groups on its node."),
-    WAKES("A quiescent replica wakes when a replica that it relies on stops."),
+    WAKES("A quiescent replica has caught up, and wakes when a replica that it relies on stops."),
     FEATURE_LEVEL(
             "A feature level is activated only while all members allow it, never decreases, and precedes its use."),
     ENCODING("Every command, reply and state is unchanged after encoding and decoding."),

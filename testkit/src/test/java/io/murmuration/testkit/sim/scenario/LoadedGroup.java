@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Three members under all invariants, with one caller that keeps writing, and limits that a test chooses. */
 class LoadedGroup extends EngineGroup {
@@ -36,9 +37,13 @@ class LoadedGroup extends EngineGroup {
     private SimCall call;
 
     LoadedGroup(NodeLimits limits, long diskBytes, long memoryBytes) {
+        this(newEngine(1), 0, limits, diskBytes, memoryBytes);
+    }
+
+    LoadedGroup(SimEngine engine, int place, NodeLimits limits, long diskBytes, long memoryBytes) {
         super(
-                newEngine(),
-                0,
+                engine,
+                place,
                 SimGroup.of(List.of("n1", "n2", "n3"), Registers.machine(), Duration.ofNanos(T), List.of()),
                 0);
         this.limits = limits;
@@ -47,17 +52,17 @@ class LoadedGroup extends EngineGroup {
         checker = new InvariantChecker(group(), QuiescenceChecker.undisturbed(3), calls, ended -> {});
     }
 
-    private static SimEngine newEngine() {
+    static SimEngine newEngine(int groups) {
         FaultProfile profile = new FaultProfile(Set.of(), 3, T, 1, null);
-        return new SimEngine(1, profile, new SimEngine.Layout(3, 1, 1), new Trace(null), (node, why) -> {
+        return new SimEngine(1, profile, new SimEngine.Layout(3, groups, 1), new Trace(null), (node, why) -> {
             throw new AssertionError(why);
         });
     }
 
-    void start(int commandBytes) {
+    void start(int commandBytes, LoadedGroup... neighbors) {
         group().codec().weigh(commandBytes);
         engine.calm();
-        engine.addHosts(List.of(this));
+        engine.addHosts(Stream.concat(Stream.of(this), Stream.of(neighbors)).toList());
         nodes().forEach(node -> node.host().start());
         engine.runFor(10 * T);
     }
