@@ -33,6 +33,7 @@ final class AbsentFollowerTest {
     void itsEntriesOutlastTheRoutineTailUntilItHasThem() {
         write(1, LARGE);
         long match = acknowledgeAll();
+        rig.now += Replication.PULL_TIMEOUTS * JournaledLog.T;
 
         write(10, LARGE);
         assertThat(rig.log.base().index()).isEqualTo(match);

@@ -178,7 +178,7 @@ final class ElectionMutants {
                                 "figure 2",
                                 "a leader adopts a term that it did not win")
                         .patch(ROLES, "if (leadership != null) { endLeadership(leadership, now); }", "")
-                        .from(70)
+                        .from(71)
                         .caughtBy(
                                 "ELECTION_SAFETY",
                                 "CORE: both lead term",

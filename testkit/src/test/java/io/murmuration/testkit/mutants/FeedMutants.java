@@ -34,7 +34,7 @@ final class FeedMutants {
                         .patch("actor/feed/ProjectionPlanner.java", "TRIMMED -> overtaken", "TRIMMED -> retained")
                         .withFaults(FEED + "CRASH")
                         .caughtBy("EVENT_ONCE")
-                        .from(13),
+                        .from(17),
                 Mutant.of("lost offset continues", SOURCE, "a consumer mixes two histories")
                         .patch(
                                 "actor/feed/FeedCursor.java",

@@ -34,7 +34,7 @@ final class ImageMutants {
                                 "chain.value(), sessions.table(), state",
                                 "chain.value(), new Sessions.Table(sessions.table().open(), java.util.List.of()),"
                                         + " state")
-                        .from(550)
+                        .from(552)
                         .caughtBy("LIVENESS", "SAME_STATE"),
                 Mutant.of(
                                 "lowest sequence number not restored",

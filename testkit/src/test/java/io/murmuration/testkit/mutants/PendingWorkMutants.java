@@ -93,7 +93,7 @@ final class PendingWorkMutants {
                 Mutant.of("the size of replies decides what is applied", "sessions", "a reworded rejection diverges")
                         .patch("core/apply/AppliedState.java", "rules.forgetsSessionsBySize()", "true")
                         .withJobs("UPGRADE", "FEW_SESSIONS", "LOSS")
-                        .from(25)
+                        .from(27)
                         .caughtBy("SAME_STATE"));
     }
 

@@ -23,7 +23,7 @@ final class ResultMutants {
                                 "known != null ? known :",
                                 "known != null ? known : next.command() != null ? evaluate(next) :")
                         .withFaults(DICE + "LOSS")
-                        .caughtBy("LOGGED_RESULT"),
+                        .caughtBy("LOGGED_RESULT", "SAME_STATE"),
                 Mutant.of("delta on a base that was never logged", SOURCE, "the other members cannot apply it")
                         .patch(WRITER, "return known;", "return Delta.checksum(state.table().valueOf(key));")
                         .withFaults(DICE + "UPGRADE")

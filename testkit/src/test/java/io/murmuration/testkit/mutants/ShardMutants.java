@@ -101,7 +101,7 @@ final class ShardMutants {
                                 "meta.group();")
                         .withShards("LOST_MAJORITY")
                         .caughtBy("SENT_ONCE")
-                        .from(68),
+                        .from(116),
                 Mutant.of("numbering named by its term alone", SENT, "a term that is used twice repeats its numbers")
                         .patch("sharding/shard/Sent.java", "mix(mix(meta.index()) ^ meta.stamp())", "0")
                         .withShards("RESTORE_FROM_COPY")

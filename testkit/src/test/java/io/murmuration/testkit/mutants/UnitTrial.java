@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
 
 /** Runs one unit test of the framework against patched code, for bugs that the simulator does not find reliably. */
 final class UnitTrial implements Trial {
@@ -28,7 +29,14 @@ final class UnitTrial implements Trial {
             constructor.setAccessible(true);
             Method test = type.getDeclaredMethod(method);
             test.setAccessible(true);
-            test.invoke(constructor.newInstance());
+            Object instance = constructor.newInstance();
+            for (Method each : type.getDeclaredMethods()) {
+                if (each.isAnnotationPresent(BeforeEach.class)) {
+                    each.setAccessible(true);
+                    each.invoke(instance);
+                }
+            }
+            test.invoke(instance);
             return null;
         } catch (InvocationTargetException thrown) {
             if (thrown.getCause() instanceof IncompatibleClassChangeError changed) {

@@ -459,6 +459,10 @@ final class TableOnDiskTest {
     void aShardThatHasCooledReturnsWhatItBorrowed() {
         List<Shard> shards = shards(128);
         shards.get(0).write(1_500);
+        for (int more = 0; more < 1_500 && shards.get(0).heapBytes() < NODE_BYTES / 32; more++) {
+            shards.get(0).write(1);
+        }
+        assertThat(shards.get(0).heapBytes()).isGreaterThanOrEqualTo(NODE_BYTES / 32);
 
         shards.get(1).write(15_000);
 
