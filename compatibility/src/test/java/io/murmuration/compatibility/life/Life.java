@@ -27,6 +27,8 @@ final class Life {
     Release release;
     /** The one before that. */
     Release previous;
+    /** Whether the previous step has returned to the release from before its own predecessor. */
+    boolean followsUndo;
     /** What {@link Moves#RESTORE_EARLIER} restores. */
     Moves.Saved earlier;
     /** What {@link TimeRestores#UNDO_STEP} restores. */
@@ -79,6 +81,7 @@ final class Life {
                 earlier = begun == 1 ? before : earlier;
                 perform(step, begun);
                 earlier = before;
+                followsUndo = step.variant().equals(TimeRestores.UNDO_STEP);
                 log(step + " took " + (System.nanoTime() - start) / 1_000_000 + " ms");
             }
             callers.write();

@@ -68,6 +68,11 @@ final class Moves {
     private static void restoreEarlier(Life life) throws IOException {
         Saved saved = life.earlier;
         reinstateProjections(life, saved.release());
+        if (life.followsUndo) {
+            // The backup is newer than the deployed release, which may be unable to read it.
+            life.previous = life.release;
+            life.release = saved.release();
+        }
         life.release = life.release.with(next -> {
             next.shards = saved.release().shards;
             next.projections = saved.release().projections;
