@@ -161,6 +161,8 @@ final class Json {
             line.put("type", "state").put("index", noted.index());
         } else if (record instanceof StoreRecord.LineageNoted noted) {
             line.put("type", "lineage").put("terms", noted.lineage().epochs().size());
+        } else if (record instanceof StoreRecord.PinNoted pin) {
+            line.put("type", "pin").put("index", pin.equals(StoreRecord.PinNoted.NONE) ? null : pin.index());
         } else if (record instanceof StoreRecord.HaltSet set) {
             line.put("type", "halt")
                     .put("reason", set.halt() == null ? null : set.halt().toString());

@@ -73,6 +73,11 @@ final class TextFormat {
         if (record instanceof StoreRecord.LineageNoted noted) {
             return "lineage  " + noted.lineage().epochs().size() + " terms";
         }
+        if (record instanceof StoreRecord.PinNoted pin) {
+            return pin.equals(StoreRecord.PinNoted.NONE)
+                    ? "pin  released"
+                    : "pin  for the archive after " + pin.index();
+        }
         if (record instanceof StoreRecord.HaltSet set) {
             return "halt  " + (set.halt() == null ? "lifted" : set.halt());
         }

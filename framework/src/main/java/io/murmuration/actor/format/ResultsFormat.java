@@ -1,6 +1,7 @@
 package io.murmuration.actor.format;
 
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.StoreRecord.PinNoted;
 import io.murmuration.core.model.StoreRecord.ResultsNoted;
 import io.murmuration.core.model.StoreRecord.StateNoted;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The binary formats of the records that {@code FeatureLevel.CHECKED_REPLAY} adds. */
+/** The binary formats of the records that {@code FeatureLevel.CHECKED_REPLAY} and later levels add. */
 final class ResultsFormat {
     private static final int WITH_PARTS = 2;
 
@@ -34,7 +35,15 @@ final class ResultsFormat {
                                         in.fixed(),
                                         in.fixed(),
                                         in.version() < WITH_PARTS ? List.of() : in.list(BinaryInput::fixed)))
-                        .withNextVersionIf(state -> !state.parts().isEmpty()));
+                        .withNextVersionIf(state -> !state.parts().isEmpty()),
+                Format.first(
+                        "pn",
+                        PinNoted.class,
+                        (out, pin) -> {
+                            out.number(pin.index());
+                            out.number(pin.graceNanos());
+                        },
+                        in -> new PinNoted(in.number(), in.number())));
     }
 
     private static void write(BinaryOutput out, ResultsNoted range) {

@@ -1,12 +1,14 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.StoreRecord.PinNoted;
 import io.murmuration.core.model.time.Deadline;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
  * Keeps the entries that an archiver has not stored yet. A pin gives way before it could fill the disk or the heap, and
- * the archiver then finds a gap. Pins are not stored, so a restarted replica has none. Not thread-safe.
+ * the archiver then finds a gap. The journal has their sum as one pin, which stands in for them after a restart. Not
+ * thread-safe.
  */
 final class ArchivePins {
     /** How long a pin lasts without being renewed. */
@@ -17,6 +19,9 @@ final class ArchivePins {
 
     /** A further pin replaces the one that was renewed longest ago. */
     static final int PINS_MAX = 8;
+
+    /** The key of the recovered pin, which is no timeline's id. */
+    private static final String RECOVERED = "";
 
     private record Pin(long index, long renewedAt, long graceNanos) {}
 
@@ -32,8 +37,30 @@ final class ArchivePins {
 
     private long unwantedSince;
 
-    ArchivePins(LogState state) {
+    /** The journal's pin, until the clock is known. */
+    private PinNoted recovered;
+
+    ArchivePins(LogState state, PinNoted recovered) {
         this.state = state;
+        this.recovered = recovered;
+    }
+
+    /** Starts the lease of the recovered pin, unless that has happened. */
+    void start(long now) {
+        if (!recovered.equals(PinNoted.NONE)) {
+            long index = Math.max(recovered.index(), state.tail().base().index());
+            pins.put(RECOVERED, new Pin(index, now, recovered.graceNanos()));
+            recovered = PinNoted.NONE;
+        }
+    }
+
+    /** One pin that keeps what all of them do. */
+    PinNoted combined() {
+        return pins.isEmpty()
+                ? recovered
+                : new PinNoted(
+                        lowest(),
+                        pins.values().stream().mapToLong(Pin::graceNanos).max().orElseThrow());
     }
 
     /** Sets what this log may hold without taking from the share of another. */
@@ -43,6 +70,8 @@ final class ArchivePins {
 
     /** Keeps the entries after an index. {@link Long#MAX_VALUE} releases the pin. */
     void renew(String timeline, long index, long intervalNanos, long now) {
+        start(now);
+        pins.remove(RECOVERED);
         pins.remove(timeline);
         if (index != Long.MAX_VALUE
                 && index >= state.tail().base().index()
@@ -56,6 +85,7 @@ final class ArchivePins {
 
     /** Gives the archivers a short time to store the entries up to an index. */
     void hurry(long index, long now) {
+        start(now);
         if (index > unwanted) {
             boolean waiting = pins.values().stream().anyMatch(pin -> pin.index() < unwanted);
             unwantedSince = waiting ? unwantedSince : now;
@@ -65,6 +95,7 @@ final class ArchivePins {
 
     /** Lowers the index up to which the log is about to be dropped. What only a pin keeps leaves the heap. */
     long limit(long target, long now) {
+        start(now);
         if (pins.isEmpty()) {
             return target;
         }

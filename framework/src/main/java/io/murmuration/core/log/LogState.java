@@ -40,7 +40,7 @@ final class LogState {
     private final DiskPressure disk = new DiskPressure(this);
     private final JournalReads reads = new JournalReads(this);
     private final ArchiveReads archiveReads = new ArchiveReads(this);
-    private final ArchivePins archivePins = new ArchivePins(this);
+    private final ArchivePins archivePins;
     private final LogMemoryPolicy memoryPolicy = new LogMemoryPolicy(this);
     private List<Effect> effects = new ArrayList<>();
     private long commit;
@@ -67,6 +67,7 @@ final class LogState {
         this.founded = recovered.founded();
         this.announcement = Set.copyOf(CapabilityAnnouncement.of(settings).toNames());
         this.commit = recovered.commit();
+        this.archivePins = new ArchivePins(this, recovered.metadata().pin());
         this.forks = new ForkCheck(this, recovered.metadata().lineage());
         this.metadata = new MetadataWrites(this, recovered);
         this.prefix = new CompactedPrefix(this, recovered.group());

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides when the commit index, the Machine's results and the lineage are stored. They share a write with entries, so
- * that they cost no fsync of their own; the first two are written alone only after the log has been idle for T. Not
- * thread-safe.
+ * Decides when the commit index, the Machine's results, the lineage and the archivers' pin are stored. They share a
+ * write with entries, so that they cost no fsync of their own; the first two are written alone only after the log has
+ * been idle for T. Not thread-safe.
  */
 final class MetadataWrites {
 
@@ -20,6 +20,7 @@ final class MetadataWrites {
     private final LogState state;
     private final PendingResults results = new PendingResults();
     private Lineage storedLineage;
+    private StoreRecord.PinNoted storedPin;
     private long storedCommit;
     private long nextNoteAt = Deadline.NEVER;
     private long idleAt = Deadline.NEVER;
@@ -27,6 +28,7 @@ final class MetadataWrites {
     MetadataWrites(LogState state, Recovered recovered) {
         this.state = state;
         this.storedLineage = recovered.metadata().lineage();
+        this.storedPin = recovered.metadata().pin();
         this.storedCommit = recovered.commit();
     }
 
@@ -59,7 +61,28 @@ final class MetadataWrites {
 
     /** The records to write before a base. */
     List<StoreRecord> beforeBase() {
-        return state.hasLineage() || !storedLineage.equals(Lineage.EMPTY) ? List.of(lineageRecord()) : List.of();
+        if (!state.hasLineage() && storedLineage.equals(Lineage.EMPTY)) {
+            return List.of();
+        }
+        boolean unpinned = storedPin.equals(StoreRecord.PinNoted.NONE) && !hasPinChanged();
+        return unpinned ? List.of(lineageRecord()) : List.of(lineageRecord(), pinRecord());
+    }
+
+    /** Stores that archivers have begun or ceased to follow. Their progress waits for the next base. */
+    void notePin(long now) {
+        if (hasPinChanged()) {
+            state.emit(new Effect.Write(state.durability().note(now), pinRecord(), List.of()));
+        }
+    }
+
+    private boolean hasPinChanged() {
+        StoreRecord.PinNoted pin = state.archivePins().combined();
+        return pin.graceNanos() != storedPin.graceNanos() || pin.index() < storedPin.index();
+    }
+
+    private StoreRecord pinRecord() {
+        storedPin = state.archivePins().combined();
+        return storedPin;
     }
 
     long wakeAt() {

@@ -87,6 +87,7 @@ public final class ReplicatedLog {
         }
         state.prefix().fenced(fence, leader != null, now);
         state.metadata().start(now);
+        state.archivePins().start(now);
         state.reportIfDeleted();
         return state.takeEffects();
     }
@@ -351,6 +352,7 @@ public final class ReplicatedLog {
         if (index == Long.MAX_VALUE || state.prefix().holdsObsolete()) {
             state.memoryPolicy().trim(pin(now), state.settings().tailBytesMax(), advancing(now), now);
         }
+        state.metadata().notePin(now);
         return state.takeEffects();
     }
 
@@ -530,6 +532,7 @@ public final class ReplicatedLog {
         }
         if (state.archivePins().expire(now)) {
             state.memoryPolicy().trim(pin(now), state.settings().tailBytesMax(), advancing(now), now);
+            state.metadata().notePin(now);
         }
         if (Deadline.due(state.metadata().wakeAt(), now)) {
             state.metadata().flush(now);

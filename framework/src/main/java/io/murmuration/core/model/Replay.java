@@ -39,6 +39,7 @@ public final class Replay {
 
     private long commit;
     private Lineage lineage = Lineage.EMPTY;
+    private StoreRecord.PinNoted pin = StoreRecord.PinNoted.NONE;
     private @Nullable Halt halt;
     private StoreRecord.@Nullable Erased erased;
     private @Nullable RestorePoint restored;
@@ -100,6 +101,8 @@ public final class Replay {
             statesByShape.put(noted.shape(), noted);
         } else if (record instanceof StoreRecord.LineageNoted noted) {
             lineage = noted.lineage();
+        } else if (record instanceof StoreRecord.PinNoted noted) {
+            pin = noted;
         } else if (record instanceof StoreRecord.HaltSet set) {
             halt = set.halt();
         } else if (record instanceof StoreRecord.Restored backup) {
@@ -138,7 +141,7 @@ public final class Replay {
                 statesByShape.values().stream()
                         .filter(state -> state.index() > base.index())
                         .toList());
-        ReplicaMetadata metadata = new ReplicaMetadata(commit, lineage, halt, erased, restored, noted);
+        ReplicaMetadata metadata = new ReplicaMetadata(commit, lineage, halt, erased, restored, noted, pin);
         return new Recovered(
                 incarnation,
                 group,
@@ -162,6 +165,7 @@ public final class Replay {
         missingUpTo = 0;
         commit = 0;
         lineage = Lineage.EMPTY;
+        pin = StoreRecord.PinNoted.NONE;
         halt = null;
         erased = tombstone;
         restored = null;

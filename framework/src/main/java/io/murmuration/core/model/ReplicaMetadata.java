@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param erased the tombstone of an earlier replica with this name, or null
  * @param restored the backup that was restored on this node, or null
  * @param results what the committed entries returned when they were first applied
+ * @param pin what archivers need of the log
  */
 public record ReplicaMetadata(
         long commit,
@@ -19,22 +20,23 @@ public record ReplicaMetadata(
         @Nullable Halt halt,
         StoreRecord.@Nullable Erased erased,
         @Nullable RestorePoint restored,
-        NotedResults results) {
+        NotedResults results,
+        StoreRecord.PinNoted pin) {
 
     /** The value for a journal without metadata. */
     public static final ReplicaMetadata NONE = new ReplicaMetadata(0, Lineage.EMPTY, null, null, null);
 
-    /** Creates metadata without results. */
+    /** Creates metadata without results or a pin. */
     public ReplicaMetadata(
             long commit,
             Lineage lineage,
             @Nullable Halt halt,
             StoreRecord.@Nullable Erased erased,
             @Nullable RestorePoint restored) {
-        this(commit, lineage, halt, erased, restored, NotedResults.NONE);
+        this(commit, lineage, halt, erased, restored, NotedResults.NONE, StoreRecord.PinNoted.NONE);
     }
 
     ReplicaMetadata withoutResults() {
-        return new ReplicaMetadata(commit, lineage, halt, erased, restored);
+        return new ReplicaMetadata(commit, lineage, halt, erased, restored, NotedResults.NONE, pin);
     }
 }

@@ -150,6 +150,19 @@ public sealed interface StoreRecord {
     record LineageNoted(Lineage lineage) implements StoreRecord {}
 
     /**
+     * What archivers need of this log, from {@link FeatureLevel#KEPT_WORK} on. Repeated before each base, after the
+     * lineage, whose record is never deleted before a later base.
+     *
+     * @param index they may lack the entries after this one
+     * @param graceNanos how long a purge waits for them
+     * @since 0.5.0
+     */
+    record PinNoted(long index, long graceNanos) implements StoreRecord {
+        /** No archiver needs any entry. */
+        public static final PinNoted NONE = new PinNoted(0, 0);
+    }
+
+    /**
      * The replica must not run from now on, or may run again.
      *
      * @param halt the reason, or null if an operator has lifted it

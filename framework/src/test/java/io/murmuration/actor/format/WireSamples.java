@@ -427,6 +427,7 @@ public final class WireSamples {
                 "ResultsNoted with parts",
                 new StoreRecord.ResultsNoted(7, 8, -3, Map.of(-5L, 11L), Map.of(-5L, List.of(LARGE, -1L))));
         records.put("StateNoted with parts", new StoreRecord.StateNoted(7, -5, 11, List.of(LARGE, -1L)));
+        records.put("PinNoted", new StoreRecord.PinNoted(LARGE, 30_000_000_000L));
         records.put("CommitNoted", new StoreRecord.CommitNoted(LARGE));
         records.put("LineageNoted", new StoreRecord.LineageNoted(LINEAGE));
         records.put("HaltSet after a fork", new StoreRecord.HaltSet(FORK));

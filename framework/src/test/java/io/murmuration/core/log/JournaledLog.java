@@ -50,7 +50,12 @@ final class JournaledLog {
 
     Recovered replay() {
         Replay replay = new Replay(0);
-        records.forEach(replay::add);
+        // The Store would fill the ballot into each base.
+        records.stream()
+                .limit(prefix.obsolete())
+                .filter(StoreRecord.BallotCast.class::isInstance)
+                .forEach(replay::add);
+        records.stream().skip(prefix.obsolete()).forEach(replay::add);
         return replay.result();
     }
 

@@ -7,6 +7,8 @@ import io.murmuration.core.model.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a log keeps for an archiver, and how it serves that. */
 class LogArchiveTest {
@@ -173,6 +175,76 @@ class LogArchiveTest {
 
         pin(snapshot);
         assertThat(base()).isEqualTo(snapshot);
+    }
+
+    @Test
+    void aPinOutlastsARestartUntilTheArchiverRenewsIt() {
+        pin(start);
+        rig.write(10, BYTES);
+        restart();
+        long snapshot = rig.snapshot(1);
+        rig.perform(rig.log.obsolete(snapshot, rig.now));
+        assertThat(base()).isEqualTo(start);
+
+        pin(snapshot);
+        assertThat(base()).isEqualTo(snapshot);
+    }
+
+    @Test
+    void aPinOutlastsTheDeletionOfItsFirstRecord() {
+        pin(start);
+        rig.write(10, BYTES);
+        pin(start + 5);
+        rig.snapshot(1);
+
+        restart();
+        rig.snapshot(1);
+
+        assertThat(base()).isEqualTo(start + 5);
+    }
+
+    @ParameterizedTest(name = "released: {0}")
+    @ValueSource(booleans = {true, false})
+    void aPinThatHasEndedDoesNotReturnAtARestart(boolean released) {
+        pin(start);
+        rig.write(10, BYTES);
+        if (released) {
+            pin(Long.MAX_VALUE);
+        } else {
+            pass(ArchivePins.LEASE_NANOS);
+        }
+
+        restart();
+
+        assertThat(rig.snapshot(1)).isEqualTo(base());
+    }
+
+    @Test
+    void aPurgeDoesNotWaitForAnArchiverThatHasBeenSilentSinceARestart() {
+        pin(start);
+        rig.write(10, BYTES);
+        restart();
+        rig.now += GRACE;
+        long snapshot = rig.snapshot(1);
+
+        rig.perform(rig.log.dropTo(snapshot, rig.now));
+
+        assertThat(base()).isEqualTo(snapshot);
+    }
+
+    @Test
+    void renewingAPinWritesNothing() {
+        pin(start);
+        rig.write(10, BYTES);
+
+        assertThat(rig.log.pinForArchive("t", start + 10, INTERVAL, rig.now)).isEmpty();
+    }
+
+    private void restart() {
+        rig.restart();
+        while (!rig.reads.isEmpty()) {
+            rig.read();
+        }
     }
 
     @Test

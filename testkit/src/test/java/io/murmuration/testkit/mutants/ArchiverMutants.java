@@ -22,6 +22,12 @@ final class ArchiverMutants {
                 Mutant.of("purge waits for the archiver's lease", SOURCE, "deleted data stays for an hour or more")
                         .patch("core/log/ArchivePins.java", "unwanted = index;", "")
                         .caughtByUnitTest(LOG + "aPurgeWaitsBrieflyForAnArchiverAndThenOverridesItsPin"),
+                Mutant.of("pin lost in a restart", SOURCE, "a deployment can cause a gap")
+                        .patch("core/model/Replay.java", "pin = noted;", "")
+                        .caughtByUnitTest(LOG + "aPinOutlastsARestartUntilTheArchiverRenewsIt"),
+                Mutant.of("pin lost in a compaction", SOURCE, "a later restart can cause a gap")
+                        .patch("core/log/MetadataWrites.java", "return unpinned ?", "return true ?")
+                        .caughtByUnitTest(LOG + "aPinOutlastsTheDeletionOfItsFirstRecord"),
                 Mutant.of("uncommitted entries are archived", SOURCE, "a restore has commands that never applied")
                         .patch(
                                 "core/log/ArchiveReads.java",
