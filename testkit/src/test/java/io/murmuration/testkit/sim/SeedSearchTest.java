@@ -37,7 +37,7 @@ final class SeedSearchTest {
     private static final long SHARDED_ENTITIES_EXTENDED_SEEDS = 3;
     private static final long SHARDED_TABLES_EXTENDED_SEEDS = 3;
     private static final long SHARDED_FEED_EXTENDED_SEEDS = 3;
-    private static final long ARCHIVE_QUICK_SEEDS = 3;
+    private static final long ARCHIVE_QUICK_SEEDS = 6;
     private static final long SEEDS = Long.getLong("murmuration.seeds", 2_000);
 
     /** Seed 1 runs the registers, and seed 2 the jobs. */
