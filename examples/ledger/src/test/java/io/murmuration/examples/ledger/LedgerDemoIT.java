@@ -6,12 +6,18 @@ import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Timeout(value = 25, unit = TimeUnit.MINUTES)
 final class LedgerDemoIT {
+    /** The undo starts over twenty JVMs, many under full load, which takes nine minutes on two slow cores. */
+    private static final Duration HUNG = Duration.ofMinutes(24);
+
     @TempDir
     private Path directory;
 
@@ -63,7 +69,7 @@ final class LedgerDemoIT {
     private String demo(int exitCode, String... arguments) {
         try (JvmCluster jvms = JvmCluster.createIn(directory)) {
             JvmNode demo = jvms.node("demo", Main.class, arguments).begin();
-            assertThat(demo.awaitExit(Duration.ofMinutes(8))).as(demo::output).isEqualTo(exitCode);
+            assertThat(demo.awaitExit(HUNG)).as(demo::output).isEqualTo(exitCode);
             return demo.printed() + demo.error();
         }
     }
