@@ -87,10 +87,13 @@ final class PostgresMoveIT {
         assertServes(backedUp);
 
         follow("--out last");
+        backedUp = Map.copyOf(model);
+        // check-release replays only the commands after a backup.
+        assertServes(model);
         stop();
         follow("--shards 3");
         follow("forget");
-        assertServes(model);
+        assertServes(backedUp);
         assertThat(sql("select distinct shard from revenue order by 1")).containsExactly("0", "1", "2");
         assertThat(steps).isEmpty();
 
