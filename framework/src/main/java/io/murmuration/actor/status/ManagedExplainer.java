@@ -241,12 +241,13 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         }
         return String.format(
                 Locale.ROOT,
-                "The idempotency keys have reached their limit (count %,d, limit %,d bytes). %s %s, or shorten the"
-                        + " time in retainingKeys.",
+                "The idempotency keys have reached their limit (count %,d, limit %,d bytes). %s %s%s.",
                 view.keys(),
                 limit.retention().bytes(),
                 consequence,
-                remedy);
+                remedy,
+                // Where keys are dropped early, a shorter time would only hide this finding.
+                limit.refuses() ? ", or shorten the time in retainingKeys" : "");
     }
 
     private String askLeader() {

@@ -240,11 +240,13 @@ final class ManagedExplainerTest {
     @Test
     void keysThatAreDroppedEarlyAreReportedWithTheirRealRetention() {
         keyLimit = new ManagedView.KeyLimit(ManagedState.Retention.INITIAL, true, false, true, false, true);
-        assertThat(only(Kind.KEYS_FULL)).contains("186,413", "after 37", "applied again", "storage = disk");
+        assertThat(only(Kind.KEYS_FULL))
+                .contains("186,413", "after 37", "applied again", "storage = disk")
+                .doesNotContain("shorten");
 
         keyLimit = new ManagedView.KeyLimit(ManagedState.Retention.INITIAL, true, true, false, false, false);
         assertThat(only(Kind.KEYS_FULL))
-                .contains("are refused", "retainingKeys")
+                .contains("are refused", "Raise the size in retainingKeys, or shorten the time")
                 .doesNotContain("applied again");
     }
 
