@@ -76,7 +76,8 @@ final class BootstrapMessages {
 
     private static String orRun(String node) {
         return " The command for that is " + Remedy.command("members replace " + node) + ". It needs a leader;"
-                + " without one, run explain on the other members.";
+                + " without one, run explain on the other members. A sharded service replaces a lost disk by itself,"
+                + " unless murmuration.replace-lost is manual.";
     }
 
     static String notBootstrapped(String node) {

@@ -205,7 +205,10 @@ class BootstrapTest {
         n1.start(KNOWN);
 
         assertThat(n1.stranger(N2)).isEmpty();
-        assertThat(n1.stranger(wiped)).get().asString().contains("n2", "lost or replaced", "two processes");
+        assertThat(n1.stranger(wiped))
+                .get()
+                .asString()
+                .contains("n2", "lost or replaced", "two processes", "replaces a lost disk by itself");
         assertThat(n1.stranger(new Peer("n4", new UUID(0, 4)))).as("not named").isEmpty();
     }
 
