@@ -39,6 +39,9 @@ final class OverloadMutants {
                 Mutant.of("queue stays long under overload", SOURCE, "the latency is still high long after a peak")
                         .patch("core/model/time/LoadShedder.java", "OVERLOAD_PARTS = 4", "OVERLOAD_PARTS = 1")
                         .caughtByUnitTest(PEAKS + "aPeakOfPlainCommandsIsServed"),
+                Mutant.of("short slowdown counts as overload", SOURCE, "commands that had time left are refused")
+                        .patch("core/model/time/LoadShedder.java", "Math.round(recentNanos / recentServed)", "interval")
+                        .caughtByUnitTest(PEAKS + "aShortSlowdownOfALongQueueRefusesNothing"),
                 Mutant.of("reads never end their turn", SOURCE, "commands and reads wait in the mailbox")
                         .patch("actor/gateway/ReadQueue.java", "spent >= electionTimeout.toNanos() / 10", "false")
                         .caughtByUnitTest(PEAKS + "aPeakOfQueriesIsServed"),

@@ -35,6 +35,10 @@ public final class LoadShedder {
     private long intervalBefore;
     private long waitedBefore;
 
+    // Sums over about as long as requests are waiting, because a short slowdown says little about a long wait.
+    private double recentNanos;
+    private double recentServed;
+
     /** The timeout that the queue could not meet. Callers with much longer ones may still be sending a burst. */
     private long missed;
 
@@ -63,6 +67,9 @@ public final class LoadShedder {
             intervalBefore = interval;
             interval = periodLength / served;
             waitedBefore = waited;
+            double kept = (double) waitedNanos / (waitedNanos + periodLength);
+            recentNanos = kept * recentNanos + periodLength;
+            recentServed = kept * recentServed + served;
             served = 0;
         }
         periodFrom = served == 0 ? now : periodFrom;
@@ -72,7 +79,10 @@ public final class LoadShedder {
 
     /** The time between two served requests, or 0 if the queue has not been moving. */
     public long interval(long now) {
-        return now - periodFrom > Math.max(unit, 2 * periodLength) ? 0 : Math.min(interval, intervalBefore);
+        if (intervalBefore == 0 || now - periodFrom > Math.max(unit, 2 * periodLength)) {
+            return 0;
+        }
+        return Math.min(Math.min(interval, intervalBefore), Math.round(recentNanos / recentServed));
     }
 
     /**

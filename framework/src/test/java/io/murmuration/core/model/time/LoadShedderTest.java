@@ -26,6 +26,24 @@ final class LoadShedderTest {
     }
 
     @Test
+    void aShortSlowdownDoesNotEndABurst() {
+        serve(3_000, 5 * MILLI, 15 * SECOND);
+        serve(40, 25 * MILLI, 16 * SECOND);
+
+        assertThat(shedder.refuses(3_200, 29 * SECOND, 30 * SECOND, now)).isFalse();
+        assertThat(shedder.missedTimeout(now)).isZero();
+    }
+
+    @Test
+    void aLastingSlowdownIsAnOverload() {
+        serve(3_000, 5 * MILLI, 15 * SECOND);
+        serve(500, 25 * MILLI, 20 * SECOND);
+
+        assertThat(shedder.refuses(4_000, 29 * SECOND, 30 * SECOND, now)).isTrue();
+        assertThat(shedder.missedTimeout(now)).isEqualTo(30 * SECOND);
+    }
+
+    @Test
     void longTimeoutsLeaveTimeForTheCommandsOfOtherShards() {
         serve(100, 10 * MILLI, 50 * SECOND);
         assertThat(shedder.refuses(5_000, 59 * SECOND, 60 * SECOND, now)).isFalse();

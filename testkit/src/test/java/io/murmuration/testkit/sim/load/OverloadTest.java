@@ -188,6 +188,24 @@ final class OverloadTest {
         assertThat(endings(burst)).containsOnlyKeys(Ending.ANSWERED);
     }
 
+    @Test
+    void aShortSlowdownOfALongQueueRefusesNothing() {
+        for (Via via : List.of(Via.CLIENT, Via.MEMBERS)) {
+            OpenCallers callers = callers(Kind.ENTITIES, Bottleneck.FOLDS, via);
+            callers.timeouts = List.of(Duration.ofSeconds(10));
+            callers.arrive((int) (6 * CAPACITY), COST / 50);
+            callers.offer(CAPACITY, 7 * SECOND);
+
+            callers.cluster.foldNanos = 4 * COST;
+            callers.offer(CAPACITY, SECOND);
+            callers.cluster.foldNanos = COST;
+            callers.offer(CAPACITY / 2, 2 * SECOND);
+            callers.finish();
+
+            assertThat(endings(callers.attempts)).as("via %s", via).containsOnlyKeys(Ending.ANSWERED);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"PLAIN, FOLDS, FOLLOWER", "ENTITIES, FOLDS, EIGHT_CLIENTS", "ENTITIES, FOLDS_AND_QUERIES, FOLLOWER"})
     void failoverRefusesNothing(Kind kind, Bottleneck bottleneck, Via via) {
