@@ -53,6 +53,15 @@ final class LogFormats {
                         LogRpc.EntryEnd.class,
                         (out, end) -> write(out, end.append(), true),
                         in -> new LogRpc.EntryEnd(appendEntries(in, true))),
+                Format.first(
+                        "ar",
+                        LogRpc.RetainAfter.class,
+                        (out, retain) -> {
+                            out.number(retain.term());
+                            out.number(retain.sequence());
+                            out.number(retain.index());
+                        },
+                        in -> new LogRpc.RetainAfter(in.number(), in.number(), in.number())),
                 Format.first("am", Matched.class, LogFormats::write, LogFormats::matched),
                 Format.first("ax", Mismatched.class, LogFormats::write, LogFormats::mismatched),
                 Format.first("ao", Outdated.class, LogFormats::write, LogFormats::outdated),

@@ -154,6 +154,8 @@ final class Follower {
             } else {
                 append(from, end.append(), now); // A duplicate or a mismatch, which is only answered.
             }
+        } else if (message instanceof LogRpc.RetainAfter retain) {
+            state.memoryPolicy().retainAfter(retain.index());
         } else if (message instanceof Distrusted said
                 && said.incarnation().equals(state.self().incarnation())) {
             distrusted = said;

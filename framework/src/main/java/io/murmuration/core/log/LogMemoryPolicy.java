@@ -22,6 +22,9 @@ final class LogMemoryPolicy {
 
     private long askAt;
 
+    /** The index of the last {@link RetentionNotices notice} that this node sent or received, in any term. */
+    private long retainedAfter = CompactedPrefix.NO_PIN;
+
     LogMemoryPolicy(LogState state) {
         this.state = state;
     }
@@ -37,6 +40,14 @@ final class LogMemoryPolicy {
         long part = state.limits().heapBytes() / PARTS;
         state.tail().keepRecent(Math.min(state.settings().recentBytes(), part), part);
         state.reads().shrink();
+    }
+
+    void retainAfter(long index) {
+        retainedAfter = index;
+    }
+
+    long retainedAfter() {
+        return retainedAfter;
     }
 
     /** Evicts in bulk, to below half of the limit, because the arrays kept for reuse may take as much again. */
@@ -79,9 +90,13 @@ final class LogMemoryPolicy {
      * the followers of other groups lag, until those need snapshots too. A tail of 0 is never extended.
      */
     void trim(long pin, long tailBytes, LongStream advancing, long now) {
-        Held snapshot = state.prefix().held();
-        boolean waits = tailBytes > 0 && snapshot != null && snapshot.size() >= COSTLY_SNAPSHOT_BYTES;
+        boolean waits = tailBytes > 0 && isDownloadCostly();
         state.prefix().trim(pin, waits ? Math.max(tailBytes, tailFor(advancing)) : tailBytes, now);
+    }
+
+    boolean isDownloadCostly() {
+        Held snapshot = state.prefix().held();
+        return snapshot != null && snapshot.size() >= COSTLY_SNAPSHOT_BYTES;
     }
 
     /**
@@ -95,7 +110,7 @@ final class LogMemoryPolicy {
         }
         LogTail tail = state.tail();
         long limit = Math.min(snapshot.size(), state.limits().affordableBytes() / 2);
-        long lacking = lagging.filter(index -> index >= tail.base().index())
+        long lacking = lagging.filter(index -> index >= tail.base().index() && index <= tail.lastIndex())
                 .map(tail::bytesAfter)
                 .filter(bytes -> bytes <= limit)
                 .max()

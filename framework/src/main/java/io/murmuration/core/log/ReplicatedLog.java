@@ -693,7 +693,7 @@ public final class ReplicatedLog {
     }
 
     private LongStream advancing(long now) {
-        return leader == null ? LongStream.empty() : leader.advancing(now);
+        return leader == null ? LongStream.of(state.memoryPolicy().retainedAfter()) : leader.advancing(now);
     }
 
     private LongStream lagging() {

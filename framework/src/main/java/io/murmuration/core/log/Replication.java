@@ -57,6 +57,7 @@ final class Replication {
     private final Epoch epoch;
     private final TreeMap<Peer, Progress> followers = new TreeMap<>();
     private final WriteThrottle throttle;
+    private final RetentionNotices notices;
     /** The log's base when this leadership began. */
     private final long firstBase;
     /** The number of incarnations tracked so far, by node name. */
@@ -70,6 +71,7 @@ final class Replication {
         this.term = epoch.term();
         this.firstBase = state.tail().base().index();
         this.throttle = new WriteThrottle(state, followers.values(), now);
+        this.notices = new RetentionNotices(state, term, followers.values(), now);
         // A node whose removal is not known to be committed may not have learned of it yet.
         addFollowers(state.decidedMembers(), now);
         addFollowers(state.members(), now);
@@ -164,6 +166,9 @@ final class Replication {
     /** Called before the log grows, to record that caught-up followers fall behind. */
     void growing(long now) {
         throttle.appended(now);
+        if (notices.isDue(now)) {
+            notices.send(LongStream.concat(LongStream.of(pin(now)), LongStream.concat(lagging(), advancing(now))), now);
+        }
         for (Progress progress : followers.values()) {
             if (progress.match() >= state.tail().lastIndex()) {
                 progress.fellBehind(now);
@@ -392,11 +397,13 @@ final class Replication {
                 .mapToLong(each -> Math.max(each.match(), firstBase));
     }
 
-    /** The match indexes of the followers that have lately acknowledged more entries. */
+    /** The match indexes of the followers that have lately acknowledged more entries, and any inherited index. */
     LongStream advancing(long now) {
-        return followers.values().stream()
+        LongStream matches = followers.values().stream()
                 .filter(each -> each.counted() > 0 && now - each.lastProgressAt() < PULL_TIMEOUTS * timeout())
                 .mapToLong(Progress::match);
+        long inherited = notices.inherited(now);
+        return inherited == CompactedPrefix.NO_PIN ? matches : LongStream.concat(matches, LongStream.of(inherited));
     }
 
     /** If snapshots follow each other within a round trip, compaction would pass each one before its pull arrives. */

@@ -257,4 +257,13 @@ public sealed interface LogRpc extends Rpc {
      * @param problem what its release cannot do with that state, such as "cannot read stored entities", or empty
      */
     record ReleaseChecked(long term, long sequence, String problem) implements LogRpc {}
+
+    /**
+     * Asks a follower to retain the entries that a lagging member needs, because it may lead next. Needs
+     * {@link FeatureLevel#KEPT_WORK}.
+     *
+     * @param sequence 0: it is not answered
+     * @param index the index after which they begin, or {@link Long#MAX_VALUE} if no member lags any more
+     */
+    record RetainAfter(long term, long sequence, long index) implements FromLeader {}
 }

@@ -110,6 +110,7 @@ public final class WireSamples {
         bodies.put("Propose with sources", new ClientRpc.Propose(GATEWAY_ID, 2, 7, 1, sourced));
         bodies.put("CheckRelease", new MachineRpc.CheckRelease(3, LARGE));
         bodies.put("ReleaseChecked", new LogRpc.ReleaseChecked(3, LARGE, "cannot read stored entities"));
+        bodies.put("RetainAfter", new LogRpc.RetainAfter(3, 0, Long.MAX_VALUE));
         bodies.put("PiecesHeld", new LogRpc.PiecesHeld(3, 9, LARGE, 202));
         bodies.put("EntryEnd", new LogRpc.EntryEnd(new LogRpc.AppendEntries(3, 9, last, List.of(tick), 15, -7)));
     }

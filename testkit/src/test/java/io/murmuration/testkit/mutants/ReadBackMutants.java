@@ -7,6 +7,7 @@ final class ReadBackMutants {
     private static final String SOURCE = "log read-back";
     private static final String TEST = "io.murmuration.core.log.LogReadBackTest#";
     private static final String ABSENT = "io.murmuration.core.log.AbsentFollowerTest#";
+    private static final String LAGGING = "io.murmuration.testkit.sim.scenario.LaggingMemberScenariosTest#";
     private static final String RANGES =
             "io.murmuration.core.model.storage.JournalRangeTest#theOutlineAndTheReadsGiveTheWholeLog";
 
@@ -84,6 +85,12 @@ final class ReadBackMutants {
                 Mutant.of("new leader keeps no tail", SOURCE, "the previous one downloads its table after a restart")
                         .patch("core/log/Replication.java", "Math.max(each.match(), firstBase)", "each.match()")
                         .caughtByUnitTest(ABSENT + "aNewLeaderKeepsItsWholeLogForAFollowerThatHasNotAnswered"),
+                Mutant.of("follower ignores a lagging member", SOURCE, "each election costs that member a download")
+                        .patch("core/log/Follower.java", "state.memoryPolicy().retainAfter(retain.index());", "")
+                        .caughtByUnitTest(LAGGING + "aMemberThatRestartsUnderAnotherLeaderNeedsNoSnapshot"),
+                Mutant.of("new leader ignores a download", SOURCE, "the entries after the old snapshot are dropped")
+                        .patch("core/log/Replication.java", "notices.inherited(now)", "CompactedPrefix.NO_PIN")
+                        .caughtByUnitTest(LAGGING + "aDownloadThatOutlastsTwoLeadersIsNotRepeated"),
                 Mutant.of("retention has no limit", SOURCE, "a slow member fills the leader's disk")
                         .patch("core/log/Replication.java", "if (pin >= floor)", "if (true)")
                         .caughtByUnitTest(TEST + "beyondTheDiskLimitTheFollowerLosesItsEntriesAndWritesGoOn"),

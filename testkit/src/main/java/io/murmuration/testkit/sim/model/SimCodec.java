@@ -64,6 +64,7 @@ public final class SimCodec implements Codec {
     private @Nullable SimCall asking;
     private long layout;
     private int weight;
+    private int snapshotBytesMin;
     private boolean upgrading;
     private boolean mutable;
     private ToIntFunction<Object> realSize;
@@ -286,11 +287,17 @@ public final class SimCodec implements Codec {
         return new Encoded(0, manifest, number);
     }
 
+    /** Pads each snapshot to at least this size. */
+    public void weighSnapshots(int bytes) {
+        snapshotBytesMin = bytes;
+    }
+
     /** Encodes a {@link Snapshot} or a SuccessorSnapshot as its index in a table, padded to span several chunks. */
     public Blocks encodeSnapshot(Record snapshot) {
         int number = snapshots.size();
         snapshots.add(snapshot);
-        byte[] bytes = new byte[Integer.BYTES + number * 131 % (entities ? HEAD_BYTES_MAX : SNAPSHOT_BYTES_MAX)];
+        int size = Integer.BYTES + number * 131 % (entities ? HEAD_BYTES_MAX : SNAPSHOT_BYTES_MAX);
+        byte[] bytes = new byte[Math.max(size, snapshotBytesMin)];
         Arrays.fill(bytes, (byte) number);
         ByteBuffer.wrap(bytes).putInt(number);
         Blocks whole = Blocks.of(bytes);

@@ -67,6 +67,10 @@ class LoadedGroup extends EngineGroup {
         engine.runFor(10 * T);
     }
 
+    void runFor(long nanos) {
+        engine.runFor(nanos);
+    }
+
     SimNode leader() {
         return nodes().stream().filter(SimNode::leads).findFirst().orElseThrow();
     }

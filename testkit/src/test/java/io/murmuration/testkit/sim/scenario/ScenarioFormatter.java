@@ -147,6 +147,9 @@ final class ScenarioFormatter {
             return "result of " + piece.entry() + ", bytes " + piece.offset() + " to "
                     + (piece.offset() + piece.bytes().size());
         }
+        if (rpc instanceof LogRpc.RetainAfter retain) {
+            return retain.index() == Long.MAX_VALUE ? "no member lags" : "retain the log after " + retain.index();
+        }
         if (rpc instanceof LogRpc.PiecesHeld held) {
             return "holds " + held.bytes() + " bytes of the result at " + held.index();
         }
