@@ -299,6 +299,11 @@ public final class Machine<S> {
         trigger.ended(index, stored);
         appliedState.trimTable();
         if (stored) {
+            try {
+                spillHeldChanges();
+            } catch (TableFailed failure) {
+                return List.of(new Effect.Stop(failure));
+            }
             checkTable();
         }
         return takeIfDue(resume(new ArrayList<>(snapshotEncoded(index))));
@@ -469,6 +474,18 @@ public final class Machine<S> {
     private void spillChanges() {
         if (!copying && entitiesOnDisk() != null && spills.spill(Objects.requireNonNull(appliedState.table()))) {
             appliedState.trimTable();
+        }
+    }
+
+    /**
+     * The changes that arrived during a slow snapshot would start the next one at once. Small snapshots give the engine
+     * more files to compact, which keeps them slow.
+     */
+    private void spillHeldChanges() {
+        RowTable table = appliedState.table();
+        if (table != null && table.isSnapshotDue()) {
+            spills.forgetRefusal();
+            spillChanges();
         }
     }
 

@@ -64,6 +64,11 @@ final class SpillPolicy {
         return spilled;
     }
 
+    /** Called after a snapshot, which has emptied the write buffer. */
+    void forgetRefusal() {
+        refusedBytes = 0;
+    }
+
     /** Called regularly, because the memory or disk space of an idle replica may be needed too. */
     void review(Backing disk) {
         if (trigger.isRunning() || disk.spilledBytes() == 0) {

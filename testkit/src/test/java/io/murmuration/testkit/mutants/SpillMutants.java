@@ -38,6 +38,12 @@ final class SpillMutants {
                 Mutant.of("spill during a snapshot", SOURCE, "a checkpoint has rows of later entries")
                         .patch(POLICY, "trigger.isRunning() || bytes <=", "bytes <=")
                         .caughtByUnitTest(TEST + "aCheckpointHasTheRowsSpilledBeforeItAndNoLaterOnes"),
+                Mutant.of("no spill after a snapshot", SOURCE, "one slow snapshot causes a series of small ones")
+                        .patch("core/apply/Machine.java", "spillHeldChanges();", "")
+                        .caughtByUnitTest(TEST + "theChangesThatWaitedForASlowSnapshotSpillInsteadOfStartingAnother"),
+                Mutant.of("refused spill outlasts a snapshot", SOURCE, "a busy replica never spills again")
+                        .patch("core/apply/Machine.java", "spills.forgetRefusal();", "")
+                        .caughtByUnitTest(TEST + "spillsResumeAfterTheSnapshotThatTheirRefusalCaused"),
                 Mutant.of("stalled spill counts as written", SOURCE, "changes are lost")
                         .patch(
                                 WORKING,

@@ -523,6 +523,45 @@ final class TableOnDiskTest {
     }
 
     @Test
+    void theChangesThatWaitedForASlowSnapshotSpillInsteadOfStartingAnother() {
+        Spilling replica = new Spilling();
+        replica.add();
+        assertThat(replica.takes(replica.machine.snapshotNow())).isTrue();
+        replica.addUntilSnapshotIsDue();
+
+        assertThat(replica.endSnapshot()).isFalse();
+
+        assertThat(replica.table().changesBytes()).isZero();
+        for (long index = 1; index < replica.machine.applied().index(); index++) {
+            assertThat(replica.machine.state().find("k" + index)).contains((int) index + 1);
+        }
+    }
+
+    @Test
+    void spillsResumeAfterTheSnapshotThatTheirRefusalCaused() {
+        Spilling replica = new Spilling();
+        replica.tables.diskIs(DiskLevel.LOW);
+        while (!replica.add()) {
+            assertThat(replica.spilledBytes()).isZero();
+        }
+        replica.addUntilSnapshotIsDue();
+        replica.tables.diskIs(DiskLevel.AMPLE);
+
+        assertThat(replica.endSnapshot()).isFalse();
+    }
+
+    @Test
+    void changesThatCannotSpillStartTheNextSnapshot() {
+        Spilling replica = new Spilling();
+        replica.add();
+        assertThat(replica.takes(replica.machine.snapshotNow())).isTrue();
+        replica.addUntilSnapshotIsDue();
+        replica.machine.pauseForCopy(true);
+
+        assertThat(replica.endSnapshot()).isTrue();
+    }
+
+    @Test
     void aSpillThatStallsLosesNothing() {
         Spilling replica = new Spilling();
 
@@ -710,9 +749,18 @@ final class TableOnDiskTest {
             return takes;
         }
 
-        void endSnapshot() {
+        /** Returns whether another begins. */
+        boolean endSnapshot() {
             tables.encode(taken);
-            machine.snapshotEnded(taken.last().index(), true);
+            return takes(machine.snapshotEnded(taken.last().index(), true));
+        }
+
+        /** Adds entities during a snapshot, until they alone would need the next one. */
+        void addUntilSnapshotIsDue() {
+            long before = table().changesBytes();
+            while (table().changesBytes() - before < table().backing().changesBytesMax()) {
+                add();
+            }
         }
 
         /** Returns whether a snapshot begins. */
