@@ -118,8 +118,8 @@ public final class RocksDbEngine implements TableEngine {
                         // A miss then reads one block of a file's index or filter, instead of all of it.
                         .setIndexType(IndexType.kTwoLevelIndexSearch)
                         .setPartitionFilters(true)
-                        // Every read consults all files of level 0.
-                        .setPinL0FilterAndIndexBlocksInCache(true)
+                        // The files of an import would stay pinned after they have moved to lower levels.
+                        .setPinL0FilterAndIndexBlocksInCache(false)
                         .setCacheIndexAndFilterBlocks(true)
                         .setCacheIndexAndFilterBlocksWithHighPriority(true))
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)

@@ -132,7 +132,7 @@ final class AgingTableTest {
         TableEngine.Database table = create();
         write(table, 0, 120_000, false);
         long full = table.diskBytes();
-        // The compaction takes the rows out of level 0, whose filters stay in memory.
+        // The compaction takes the rows out of level 0, whose filters are read when a file is opened.
         write(table, 100_000, 120_000, true);
         await().atMost(Duration.ofSeconds(30)).until(table::diskBytes, bytes -> bytes < full);
         Path checkpoint = write(table, 0, 1, false);

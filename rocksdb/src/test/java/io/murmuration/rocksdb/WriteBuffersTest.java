@@ -11,6 +11,7 @@ import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import java.io.File;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -105,6 +106,24 @@ final class WriteBuffersTest {
         for (int scan = 0; scan < 8; scan++) {
             assertThat(scans.get(scan).next().value().length).isEqualTo(3 * MIB + scan);
             assertThat(scans.get(scan).next()).isNull();
+        }
+    }
+
+    /** An import writes sorted rows, whose files RocksDB moves to lower levels without opening them again. */
+    @Test
+    void theIndicesOfAnImportedTableLeaveRoomForSpills(@TempDir Path other) {
+        try (RocksDbEngine small = new RocksDbEngine(8 * MIB, new OpenFiles(512), 0);
+                TableDirectory directory = new TableDirectory(other, () -> small, null)) {
+            TableFiles.Table imported = directory.create();
+            // Each row fills a block, and its whole key enters the index.
+            for (int row = 0; row < 15_000; row++) {
+                byte[] key = ByteBuffer.allocate(400).putInt(396, row).array();
+                imported.write(List.of(new Row(key, new byte[4_000])));
+            }
+            imported.checkpoint();
+
+            await().atMost(Duration.ofSeconds(30)).until(() -> imported.tryWrite(row(1)));
+            assertThat(small.cacheUse().bytes()).isLessThanOrEqualTo(9 * MIB);
         }
     }
 
