@@ -1,6 +1,7 @@
 package io.murmuration.sharding.plan;
 
 import io.murmuration.sharding.Placement.MoveKind;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Takes leaderships off draining nodes, and balances the leader counts of the nodes that may lead. */
@@ -10,7 +11,13 @@ final class LeaderBalancer extends Balancer {
     private final int shareHigh;
 
     static LeaderBalancer of(Layout layout) {
+        List<Node> nodes = new ArrayList<>(layout.up);
+        nodes.removeIf(node -> !node.mayLead());
         for (Shard shard : layout.shards) {
+            if (shard.problem == Problem.LOST_DISK) {
+                // A refill keeps the node's disk and heap busy, which would delay the commands that it leads.
+                nodes.removeIf(shard::lostDisk);
+            }
             Node leader = shard.leader;
             if (leader != null && shard.problem != Problem.NO_QUORUM) {
                 if (leader.isDraining()) {
@@ -20,8 +27,7 @@ final class LeaderBalancer extends Balancer {
                 }
             }
         }
-        return new LeaderBalancer(
-                layout, layout.up.stream().filter(Node::mayLead).toList());
+        return new LeaderBalancer(layout, nodes);
     }
 
     private LeaderBalancer(Layout layout, List<Node> nodes) {

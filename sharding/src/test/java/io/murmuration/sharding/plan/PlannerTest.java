@@ -147,6 +147,18 @@ class PlannerTest {
     }
 
     @Test
+    void givesNoLeadershipToANodeUntilAllItsReplicasAreRefilled() {
+        List<ShardInfo> shards = new ArrayList<>(shards("a b c", "a b c", "b a c", "b a c"));
+        shards.set(3, new ShardInfo(3, List.of("b", "a", "c"), "b", Set.of("c"), Set.of(), null, false));
+        assertThat(Planner.plan(3, nodes("a b c"), shards, AMPLE).steps())
+                .containsExactly(new Step(3, REPAIR, null, "c"));
+
+        assertThat(Planner.plan(3, nodes("a b c"), shards("a b c", "a b c", "b a c", "b a c"), AMPLE)
+                        .steps())
+                .containsExactly(new Step(0, LEADER, "a", "c"));
+    }
+
+    @Test
     void takesLeadershipsOffADrainingNodeAheadOfItsReplicas() {
         assertThat(Planner.plan(2, nodes("a:DRAINING b c"), shards("a b", "a c"), new Limits(1, 1, 1))
                         .steps())
