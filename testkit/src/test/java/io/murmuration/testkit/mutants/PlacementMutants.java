@@ -22,6 +22,10 @@ final class PlacementMutants {
                                 "members.voters().containsAll(voters)",
                                 "!members.voters().isEmpty()")
                         .caughtByUnitTest("io.murmuration.testkit.sim.shards.StaleRemovalTest#neverAddsAVoter"),
+                Mutant.of("node leads during its refill", "placement", "its pauses delay commands")
+                        .patch("sharding/plan/LeaderBalancer.java", "nodes.removeIf(shard::lostDisk);", "")
+                        .caughtByUnitTest("io.murmuration.sharding.plan.PlannerTest"
+                                + "#givesNoLeadershipToANodeUntilAllItsReplicasAreRefilled"),
                 Mutant.of("removed replica asks only former peers", "thesis 4.2.3", "its data is never erased")
                         .patch("core/bootstrap/PeerMonitor.java", "nodes.addAll(rotation.next(contacts));", "")
                         .caughtByUnitTest("io.murmuration.core.bootstrap.PeerMonitorTest"
