@@ -53,6 +53,7 @@ final class PatchedCode {
     private static final Path TESTS = MODULES.resolve("framework").resolve("src/test/java");
     private static final Path SIMULATOR_TESTS = MODULES.resolve("testkit").resolve("src/test/java");
     private static final Path JOURNAL_TESTS = MODULES.resolve("persistence").resolve("src/test/java");
+    private static final Path SHARDING_TESTS = MODULES.resolve("sharding").resolve("src/test/java");
     private static final String SHARED = PatchedCode.class.getPackageName();
     private static final List<String> TRIALS = List.of(SimulatorTrial.class.getName(), Chain.class.getName());
 
@@ -152,7 +153,7 @@ final class PatchedCode {
     static Path test(String unitTest) {
         int hash = unitTest.indexOf('#');
         Path root = unitTest.startsWith("io.murmuration.sharding.")
-                ? MODULES.resolve("sharding/src/test/java")
+                ? SHARDING_TESTS
                 : unitTest.startsWith("io.murmuration.testkit.")
                         ? SIMULATOR_TESTS
                         : unitTest.startsWith("io.murmuration.persistence.") ? JOURNAL_TESTS : TESTS;
@@ -189,7 +190,13 @@ final class PatchedCode {
                 "-classpath",
                 classPath(),
                 "-sourcepath",
-                TESTS + File.pathSeparator + SIMULATOR_TESTS + File.pathSeparator + JOURNAL_TESTS,
+                TESTS
+                        + File.pathSeparator
+                        + SIMULATOR_TESTS
+                        + File.pathSeparator
+                        + JOURNAL_TESTS
+                        + File.pathSeparator
+                        + SHARDING_TESTS,
                 "-proc:none",
                 "-nowarn",
                 "-Xlint:none");
