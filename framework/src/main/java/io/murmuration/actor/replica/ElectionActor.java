@@ -8,6 +8,7 @@ import io.murmuration.actor.driver.ElectionDriver;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.election.Election;
 import io.murmuration.core.election.ElectionSettings;
+import io.murmuration.core.model.time.CatchUps;
 import io.murmuration.core.model.time.LostTime;
 import java.time.Duration;
 import java.util.List;
@@ -49,6 +50,7 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
                     System::nanoTime,
                     new SplittableRandom(),
                     () -> suspension.covers(context.group()),
+                    NodeLinkWindows.of(actor.getSystem()).catchUps(),
                     StarvationMonitor.of(actor.getSystem()));
         });
     }
@@ -59,10 +61,11 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
             LongSupplier clock,
             RandomGenerator random,
             BooleanSupplier drained,
+            CatchUps catchUps,
             @Nullable StarvationMonitor monitor) {
         return Behaviors.receive((actor, message) -> message instanceof ReplicaRefs refs
                 ? Behaviors.withTimers(timers -> new ElectionActor(context.routes(), actor, timers)
-                        .start(context, refs, clock, random, drained, monitor))
+                        .start(context, refs, clock, random, drained, catchUps, monitor))
                 : Behaviors.same());
     }
 
@@ -72,12 +75,14 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
             LongSupplier clock,
             RandomGenerator random,
             BooleanSupplier drained,
+            CatchUps catchUps,
             @Nullable StarvationMonitor monitor) {
         GroupSettings group = context.settings();
         ElectionSettings settings = new ElectionSettings(
                 group.electionTimeout(), group.priority(), group.leaseDriftPercent(), routes.watchesNodes());
         Election core =
                 new Election(context.self(), settings, context.recovered().ballot(), random);
+        core.shareCatchUps(catchUps);
         ActorHost host = new ActorHost(
                 context,
                 refs,

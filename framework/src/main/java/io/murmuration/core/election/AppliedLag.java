@@ -9,9 +9,13 @@ import java.util.Optional;
 
 /**
  * Tells which voters could serve at once if they led. A voter that has just restarted holds the log long before it has
- * applied it, and as leader it would answer no caller until then. Not thread-safe.
+ * applied it, and as leader it would answer no caller until then. While its other groups catch up, they take most of
+ * its CPU time, so it would answer too few. Not thread-safe.
  */
 final class AppliedLag {
+    /** For how many election timeouts after its return a voter's lag delays the transfers of other groups. */
+    static final int CATCH_UP_TIMEOUTS_MAX = 1_200;
+
     private final ElectionState state;
 
     /** What the leader had applied T to 2 T ago, because under load no follower has applied everything. */
@@ -45,7 +49,32 @@ final class AppliedLag {
         }
     }
 
-    List<VoterStatus> caughtUp(Collection<VoterStatus> heard) {
+    /** Tells this node's other groups about a voter that catches up. Call it before the contact is updated. */
+    void heard(Peer from, FollowerContact follower, HeartbeatReply reply, long now) {
+        long silence = StallDetector.STALL_TIMEOUTS * state.timeout;
+        if (now - follower.heardAt >= silence) {
+            follower.returnedAt = now;
+        }
+        if (follower.returnedAt == Deadline.NEVER) {
+            return;
+        }
+        if (!isBehind(reply.applied()) || now - follower.returnedAt >= CATCH_UP_TIMEOUTS_MAX * state.timeout) {
+            follower.returnedAt = Deadline.NEVER;
+            state.catchUps.ended(from.node(), state);
+        } else if (reply.healthy() && state.members.votes(from)) {
+            state.catchUps.continues(from.node(), state, Deadline.after(now, silence));
+        }
+    }
+
+    List<VoterStatus> caughtUp(Collection<VoterStatus> heard, long now) {
+        return heard.stream()
+                .filter(voter -> !isBehind(voter.said().applied())
+                        && !state.catchUps.inAnotherGroup(voter.peer().node(), state, now))
+                .toList();
+    }
+
+    /** Like {@link #caughtUp}, but whatever the state of other groups. */
+    List<VoterStatus> caughtUpInThisGroup(Collection<VoterStatus> heard) {
         return heard.stream().filter(voter -> !isBehind(voter.said().applied())).toList();
     }
 

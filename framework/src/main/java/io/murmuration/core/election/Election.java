@@ -6,6 +6,7 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.CatchUps;
 import io.murmuration.core.model.time.Deadline;
 import java.util.List;
 import java.util.UUID;
@@ -51,6 +52,11 @@ public final class Election {
     public Election(Peer self, ElectionSettings settings, Ballot recovered, RandomGenerator random) {
         this.state = new ElectionState(self, settings, recovered, random);
         this.roles = new RoleTransitions(state);
+    }
+
+    /** Shares with the node's other groups which nodes are catching up. Called before the first message. */
+    public void shareCatchUps(CatchUps shared) {
+        state.catchUps = shared;
     }
 
     /**

@@ -4,6 +4,7 @@ import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.CatchUps;
 import io.murmuration.core.model.time.LostTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,8 @@ final class ElectionState {
      * The periods in which this node led without hearing a quorum, as when the others are starved. Outlasts the term.
      */
     final LostTime quorumGaps;
+
+    CatchUps catchUps = new CatchUps();
 
     private List<Effect> effects = new ArrayList<>();
     private Role reportedRole = Role.FOLLOWER;

@@ -15,11 +15,15 @@ final class FollowerContact {
     long sentAt;
     long answered;
 
+    /** When this contact began, or last resumed after a silence. {@code NEVER} once the member has caught up. */
+    long returnedAt;
+
     @Nullable
     HeartbeatReply said;
 
     FollowerContact(long now) {
         heardAt = now;
         sentAt = now;
+        returnedAt = now;
     }
 }

@@ -174,6 +174,7 @@ final class Leadership {
         if (follower == null || reply.round() > round) {
             return;
         }
+        transfers.heard(from, follower, reply, now);
         follower.heardAt = now;
         if (reply.round() >= follower.answered) {
             follower.answered = reply.round();

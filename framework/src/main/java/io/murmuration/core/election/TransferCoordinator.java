@@ -1,6 +1,7 @@
 package io.murmuration.core.election;
 
 import io.murmuration.core.model.ElectionRpc.CampaignNow;
+import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
@@ -89,6 +90,10 @@ final class TransferCoordinator {
         }
     }
 
+    void heard(Peer from, FollowerContact follower, HeartbeatReply reply, long now) {
+        lag.heard(from, follower, reply, now);
+    }
+
     /** Tells Log when the learners that lag behind with their applied index have changed. */
     void checkLearners(ToLongFunction<Peer> applied) {
         if (state.members.learners().isEmpty() && replaying.isEmpty()) {
@@ -148,7 +153,7 @@ final class TransferCoordinator {
         Collection<VoterStatus> heard = voters.apply(now);
         List<VoterStatus> named =
                 heard.stream().filter(status -> status.peer().node().equals(to)).toList();
-        Optional<Peer> chosen = to == null ? best(heard) : SuccessorRule.furthest(lag.caughtUp(named));
+        Optional<Peer> chosen = to == null ? best(heard, now) : SuccessorRule.furthest(lag.caughtUp(named, now));
         if (chosen.isPresent()) {
             choose(chosen.get(), now);
         } else if (now - earlyUntil < state.allowance) {
@@ -158,7 +163,7 @@ final class TransferCoordinator {
         }
     }
 
-    private static HandOverStep refusal(@Nullable String to, List<VoterStatus> named) {
+    private HandOverStep refusal(@Nullable String to, List<VoterStatus> named) {
         if (to == null) {
             return new HandOverStep.Nobody(
                     "No other voter is healthy and answers heartbeats, so none can lead. Start another voter and"
@@ -168,6 +173,9 @@ final class TransferCoordinator {
                     to + " does not answer heartbeats, so it cannot lead. Check that it is running, or choose another"
                             + " voter.",
                     true);
+        } else if (named.get(0).fit() && !lag.isBehind(named.get(0).said().applied())) {
+            return new HandOverStep.NotYet(
+                    to + " is catching up in other groups. The transfer starts when it has caught up.", false);
         } else if (named.get(0).fit()) {
             return new HandOverStep.NotYet(
                     to + " has applied the log only up to index "
@@ -179,10 +187,11 @@ final class TransferCoordinator {
                         + " lead. Check that node, or choose another voter.");
     }
 
-    private Optional<Peer> best(Collection<VoterStatus> heard) {
-        List<VoterStatus> ready = lag.caughtUp(heard);
+    private Optional<Peer> best(Collection<VoterStatus> heard, long now) {
+        List<VoterStatus> ready = lag.caughtUp(heard, now);
         return SuccessorRule.furthest(notYielding(ready))
                 .or(() -> SuccessorRule.furthest(ready))
+                .or(() -> SuccessorRule.furthest(lag.caughtUpInThisGroup(heard)))
                 .or(() -> SuccessorRule.furthest(heard));
     }
 
@@ -191,7 +200,7 @@ final class TransferCoordinator {
     }
 
     private void leave(Collection<VoterStatus> heard, long now) {
-        best(heard).ifPresentOrElse(best -> choose(best, now), () -> state.emit(new Effect.Relieved()));
+        best(heard, now).ifPresentOrElse(best -> choose(best, now), () -> state.emit(new Effect.Relieved()));
     }
 
     /** If Log, its disk or replication is stalled, tells a successor to campaign without catching up. */
@@ -240,7 +249,7 @@ final class TransferCoordinator {
         boolean hangs = state.stalls.machineHangs(now);
         Peer ready = lag.readySooner(heard, now).orElse(null);
         Peer higherPriority =
-                preference.now(notYielding(lag.caughtUp(heard)), now).orElse(null);
+                preference.now(notYielding(lag.caughtUp(heard, now)), now).orElse(null);
         if (state.cooldown.lasts(now)) {
             return;
         }

@@ -28,6 +28,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.time.CatchUps;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -120,7 +121,7 @@ final class ElectionActorTest {
         Duration timeout = Duration.ofSeconds(10);
         AtomicLong clock = new AtomicLong(1_000_000_000L);
         ActorRef<ElectionMessage> election = kit.spawn(ElectionActor.create(
-                context(timeout, Ballot.NONE), clock::get, new SplittableRandom(1), () -> false, null));
+                context(timeout, Ballot.NONE), clock::get, new SplittableRandom(1), () -> false, new CatchUps(), null));
         election.tell(neighbours(election));
         fence(election, 0, EntryId.NONE);
         assertThat(status(election).role()).isEqualTo(Role.FOLLOWER); // so it has read the fence at the old time
@@ -168,7 +169,7 @@ final class ElectionActorTest {
         Duration timeout = Duration.ofMillis(50);
         AtomicLong clock = new AtomicLong(1_000_000_000L);
         ActorRef<ElectionMessage> election = kit.spawn(ElectionActor.create(
-                context(timeout, Ballot.NONE), clock::get, new SplittableRandom(1), () -> false, null));
+                context(timeout, Ballot.NONE), clock::get, new SplittableRandom(1), () -> false, new CatchUps(), null));
         election.tell(neighbours(election));
         fence(election, 0, EntryId.NONE);
         assertThat(status(election).role()).isEqualTo(Role.FOLLOWER);
@@ -223,7 +224,12 @@ final class ElectionActorTest {
     void lateTimerWaitsForUnreadMessagesBeforeCampaigning() {
         AtomicLong clock = new AtomicLong(1_000_000_000L);
         BehaviorTestKit<ElectionMessage> actor = BehaviorTestKit.create(ElectionActor.create(
-                context(Duration.ofMillis(500), Ballot.NONE), clock::get, new SplittableRandom(1), () -> false, null));
+                context(Duration.ofMillis(500), Ballot.NONE),
+                clock::get,
+                new SplittableRandom(1),
+                () -> false,
+                new CatchUps(),
+                null));
         actor.run(neighbours(actor.getRef()));
         actor.run(new ElectionMessage.Fenced(0, 1, EntryId.NONE, THREE, true));
         clock.addAndGet(Duration.ofSeconds(3).toNanos());
@@ -250,6 +256,7 @@ final class ElectionActorTest {
                 clock::get,
                 new SplittableRandom(1),
                 () -> false,
+                new CatchUps(),
                 null));
         actor.run(neighbours(actor.getRef()));
         actor.run(new ElectionMessage.Fenced(2, 1, EntryId.NONE, THREE, true));

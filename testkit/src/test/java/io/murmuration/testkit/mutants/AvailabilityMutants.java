@@ -57,7 +57,7 @@ final class AvailabilityMutants {
     static List<Mutant> plannedWork() {
         return List.of(
                 Mutant.of("leads before it has replayed", SOURCE, "callers wait for the new leader's replay")
-                        .patch(COORDINATOR, "notYielding(lag.caughtUp(heard))", "notYielding(heard)")
+                        .patch(COORDINATOR, "notYielding(lag.caughtUp(heard, now))", "notYielding(heard)")
                         .withFaults("PLANNED_WORK", "PRIORITIES")
                         .caughtBy("NO_PLANNED_OUTAGE")
                         .from(63),
@@ -83,9 +83,13 @@ final class AvailabilityMutants {
                         .caughtByUnitTest(
                                 CORE + "log.LogFollowerTest#onlyARemovedNodeStopsWithoutWaitingForItsMachine"),
                 Mutant.of("named target need not have replayed", SOURCE, "a shard's leadership moves too early")
-                        .patch(COORDINATOR, "lag.caughtUp(named)", "named")
+                        .patch(COORDINATOR, "lag.caughtUp(named, now)", "named")
                         .caughtByUnitTest(CORE + "election.TransferCoordinatorTest#"
                                 + "namedTargetIsChosenOnlyWhenItHasReplayedItsLog"),
+                Mutant.of("leads while its other groups catch up", SOURCE, "that group's commands are refused")
+                        .patch("core/model/time/CatchUps.java", "return true;", "return false;")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.shards.ReturningNodeTest"
+                                + "#leadsNoShardUntilItHasCaughtUpInAll"),
                 Mutant.of("starting node is declined", SOURCE, "a node cannot ask for the leadership after its start")
                         .patch("core/log/LeadershipTransfer.java", "each.node().equals(wanted)", "false")
                         .caughtByUnitTest(CORE + "log.LogTransferTest#"

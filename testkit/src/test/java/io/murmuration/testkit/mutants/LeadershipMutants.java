@@ -109,10 +109,10 @@ final class LeadershipMutants {
                                 "priority transfer during a replay",
                                 "thesis 3.10",
                                 "callers wait for the new leader's replay")
-                        .patch(file, "notYielding(lag.caughtUp(heard))", "notYielding(heard)")
+                        .patch(file, "notYielding(lag.caughtUp(heard, now))", "notYielding(heard)")
                         .caughtByUnitTest(test + "higherPriorityVoterTakesOverOnlyAfterItsReplay"),
                 Mutant.of("successor chosen during a replay", "thesis 3.10", "callers wait for the new leader's replay")
-                        .patch(file, "ready = lag.caughtUp(heard)", "ready = List.copyOf(heard)")
+                        .patch(file, "ready = lag.caughtUp(heard, now)", "ready = List.copyOf(heard)")
                         .caughtByUnitTest(test + "voterThatIsStillReplayingIsTheLastChoiceOfASuccessor"));
     }
 }

@@ -3,12 +3,15 @@ package io.murmuration.core.model.time;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The {@link LinkWindow}s and {@link LargeEntryLine}s that the groups of one node share. Thread-safe. */
+/**
+ * The {@link LinkWindow}s, {@link LargeEntryLine}s and {@link CatchUps} that the groups of one node share. Thread-safe.
+ */
 public final class LinkWindows {
     private final Map<String, LinkWindow> entries = new HashMap<>();
     private final Map<String, LinkWindow> snapshots = new HashMap<>();
     private final Map<String, LargeEntryLine> largeEntries = new HashMap<>();
     private final LargeEntryLine applying = new LargeEntryLine();
+    private final CatchUps catchUps = new CatchUps();
     private final int pieceBytesMax;
 
     /** Only the size of a message limits a piece. */
@@ -34,6 +37,10 @@ public final class LinkWindows {
     /** The line of the large entries that this node's Machines apply. */
     public LargeEntryLine applying() {
         return applying;
+    }
+
+    public CatchUps catchUps() {
+        return catchUps;
     }
 
     /** The window of the entries that this node sends to another. */

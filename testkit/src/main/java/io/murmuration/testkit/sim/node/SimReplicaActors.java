@@ -107,6 +107,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         useDisk(node.host().volume());
         this.election = new Election(
                 replica.self(), environment.election(node, group.electionTimeout()), journal.ballot(), random);
+        election.shareCatchUps(node.host().linkWindows().catchUps());
         this.electionDriver = new ElectionDriver(
                 replica,
                 election,
