@@ -13,23 +13,23 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 final class LeaderTransferTest {
-    private static final Exception BUSY = new DeclinedException("The leader is busy.");
-    private static final Exception SILENT = new DeclinedException("b is silent.");
-    private static final Exception TIMED_OUT = new TimeoutException("It is catching up.");
+    private final Exception busy = new DeclinedException("The leader is busy.");
+    private final Exception silent = new DeclinedException("b is silent.");
+    private final Exception timedOut = new TimeoutException("It is catching up.");
 
     private final List<String> attempts = new ArrayList<>();
     private Duration remaining = Duration.ofSeconds(12);
 
     @Test
     void givesEachReasonOnce() {
-        var result = transfer(Map.of("a", BUSY, "b", SILENT, "c", BUSY), "a", "b", "c");
+        var result = transfer(Map.of("a", busy, "b", silent, "c", busy), "a", "b", "c");
 
         assertFails(result, "The leader is busy. b is silent.");
     }
 
     @Test
     void successorThatIsCatchingUpLeavesTimeForTheNext() {
-        var result = transfer(Map.of("a", TIMED_OUT), "a", "b");
+        var result = transfer(Map.of("a", timedOut), "a", "b");
 
         assertThat(result).isCompletedWithValue("b");
         assertThat(attempts).containsExactly("a for 4 s", "b for 4 s");
@@ -37,7 +37,7 @@ final class LeaderTransferTest {
 
     @Test
     void itGetsTheRestOfTheTimeIfTheOthersDecline() {
-        var result = transfer(Map.of("a", TIMED_OUT, "b", SILENT), "a", "b");
+        var result = transfer(Map.of("a", timedOut, "b", silent), "a", "b");
 
         assertFails(result, "It is catching up.");
         assertThat(attempts).containsExactly("a for 4 s", "b for 4 s", "a for 8 s");
@@ -45,7 +45,7 @@ final class LeaderTransferTest {
 
     @Test
     void onlyRemainingSuccessorGetsAllTheTime() {
-        var result = transfer(Map.of("a", TIMED_OUT, "b", SILENT), "b", "a");
+        var result = transfer(Map.of("a", timedOut, "b", silent), "b", "a");
 
         assertFails(result, "It is catching up.");
         assertThat(attempts).containsExactly("b for 4 s", "a for 12 s");
