@@ -53,8 +53,9 @@ final class ReturningNodeTest {
         SimProcess returning = nodes.get(2);
         returning.crash(0);
         pass(30);
+        // The balancer tries to move each node's first shard, which is a fast one.
         List<Integer> slow =
-                List.of(ledBy(nodes.get(0)).get(0), ledBy(nodes.get(1)).get(0));
+                List.of(ledBy(nodes.get(0)).get(2), ledBy(nodes.get(1)).get(2));
         slow.forEach(this::write);
         slow.forEach(shard -> simulation.groups().get(shard + 1).setWorkNanos(T.toNanos() / 250));
 
