@@ -12,6 +12,7 @@ import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.HandOverStep.Chosen;
 import io.murmuration.core.model.HandOverStep.NotYet;
 import io.murmuration.core.model.HandOverStep.Wanted;
+import io.murmuration.core.model.Members;
 import io.murmuration.core.model.time.CatchUps;
 import java.util.List;
 import java.util.function.Consumer;
@@ -80,6 +81,15 @@ final class CatchUpInOtherGroupsTest {
     @Test
     void lagWithoutAnAbsenceDelaysNoOtherGroup() {
         pass(20, BEHIND);
+
+        assertThat(transferTo("n2")).isEqualTo(new Chosen(N2));
+    }
+
+    @Test
+    void learnerDelaysNoOtherGroup() {
+        other.members = new Members(List.of(Rig.N1, N3), List.of(), List.of(N2));
+        other.election.membersChanged(other.members, true, other.now);
+        returnsBehind();
 
         assertThat(transferTo("n2")).isEqualTo(new Chosen(N2));
     }
