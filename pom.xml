@@ -7,7 +7,7 @@
 
   <groupId>io.murmuration</groupId>
   <artifactId>murmuration-parent</artifactId>
-  <version>0.5.0-SNAPSHOT</version>
+  <version>0.6.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Murmuration</name>

@@ -26,7 +26,8 @@ enum Release {
     V0_1_0,
     V0_2_0,
     V0_3_0,
-    V0_4_0;
+    V0_4_0,
+    V0_5_0;
 
     static final Release NEWEST = values()[values().length - 1];
 

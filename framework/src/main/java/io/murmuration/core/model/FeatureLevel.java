@@ -35,7 +35,7 @@ public final class FeatureLevel {
 
     /**
      * A timer or an effect's result whose fold fails is kept for a retry, and an answer never reaches a later entity
-     * with its sender's key. This level is not released, so its rules may still change.
+     * with its sender's key.
      */
     public static final int KEPT_WORK = 7;
 
