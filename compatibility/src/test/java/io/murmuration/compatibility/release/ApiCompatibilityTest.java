@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.http.HttpApi;
 import io.murmuration.http.HttpServer;
+import io.murmuration.machine.EntityBuilder;
 import io.murmuration.projection.Projection;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
@@ -70,18 +71,20 @@ final class ApiCompatibilityTest {
         keepsEveryListedClass(release);
     }
 
-    /** The first method is from 0.3.0. 0.4.0 has added the others, in an older type and in a new module. */
+    /** The first method is from 0.3.0. 0.4.0 has added two in an older type and a new module, and 0.5.0 the last. */
     @Test
     void reportsChangedSignatures(@TempDir Path directory) throws Exception {
         List<Path> changed = new ArrayList<>(CURRENT);
         changeSignature(HttpServer.class, "uri", changed, directory);
         changeSignature(HttpApi.class, "feedWithState", changed, directory);
         changeSignature(Projection.class, "rebuild", changed, directory);
+        changeSignature(EntityBuilder.class, "partitionedAt", changed, directory);
 
         assertThat(incompatibilities(gated(Release.NEWEST, changed)))
                 .contains("io.murmuration.http.HttpServer", "uri()")
                 .contains("io.murmuration.http.HttpApi", "feedWithState(")
-                .contains("io.murmuration.projection.Projection", "rebuild()");
+                .contains("io.murmuration.projection.Projection", "rebuild()")
+                .contains("io.murmuration.machine.EntityBuilder", "partitionedAt(char)");
     }
 
     @ParameterizedTest

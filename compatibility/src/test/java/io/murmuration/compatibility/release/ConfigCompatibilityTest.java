@@ -31,6 +31,7 @@ final class ConfigCompatibilityTest {
             + "addresses\\.\\w+" // the user's node names
             + "|datadir" // an example of a misspelled key
             + "|asks|ask\\.duration|pending\\.timers|certificate\\.(expiring|remaining)" // metrics
+            + "|fsync\\.duration|snapshots" // likewise
             + "|call|http\\.request" // observations
             + "|build" // a resource bundle
             + "|repository" // a Maven property of the starter

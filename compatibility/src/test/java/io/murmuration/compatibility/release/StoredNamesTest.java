@@ -55,6 +55,9 @@ final class StoredNamesTest {
     @Test
     void theEncodedTypesAndTheirPartsHaveThePinnedNames() throws IOException {
         StateMachine<Entities<Count>> everyFeature = Entities.startingFrom(new Count(0), Add.class, Add::key)
+                .partitionedAt('/')
+                .calling(Add.class, ListCounts.class)
+                .droppingTable("dropped")
                 .on(Add.class, (count, add, meta) -> Applied.of(count, count.value()))
                 .onAnswer(Add.class, (count, rows, add, answer, meta) -> Applied.of(count))
                 .table(Table.of("counts", Count.class))
