@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class RouteCompatibilityIT {
     private static final String BANK = "io.murmuration.examples.bank.cli.BankMain";
     private static final String INVENTORY = "io.murmuration.examples.inventory.Main";
+    private static final String LEDGER = "io.murmuration.examples.ledger.Main";
 
     /** Each name in braces stands for a free port. */
     private static final String BANK_UP = BANK + " up --nodes 1 --dir bank --http-port {bank}"
@@ -53,9 +54,18 @@ final class RouteCompatibilityIT {
                             "io.murmuration.examples.wallets.Main node" + nodeOptions("wallets", "murmuration")))
             .toList();
 
-    private static final List<String> PROGRAMS = Stream.concat(
+    private static final List<String> PROGRAMS_OF_0_4_0 = Stream.concat(
                     PROGRAMS_OF_0_3_0.stream(),
                     Stream.of("io.murmuration.examples.shop.Main node" + nodeOptions("shop", "murmuration")))
+            .toList();
+
+    private static final List<String> PROGRAMS = Stream.concat(
+                    PROGRAMS_OF_0_4_0.stream(),
+                    Stream.of(
+                            LEDGER + " issuer --port {issuer}",
+                            LEDGER + " node -Dledger.issuer=http://127.0.0.1:{issuer} -Dledger.audience=ledger"
+                                    + " -Dledger.keys=http://127.0.0.1:{issuer}/keys"
+                                    + nodeOptions("ledger", "murmuration")))
             .toList();
 
     private final HttpClient http =
@@ -88,6 +98,7 @@ final class RouteCompatibilityIT {
             case V0_1_0 -> List.of(BANK_UP);
             case V0_2_0 -> PROGRAMS_OF_0_2_0;
             case V0_3_0 -> PROGRAMS_OF_0_3_0;
+            case V0_4_0 -> PROGRAMS_OF_0_4_0;
             default -> PROGRAMS;
         };
 
@@ -128,7 +139,7 @@ final class RouteCompatibilityIT {
     private Response send(Route route) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + ports.get(route.server()) + route.target()))
-                .header("Authorization", "Bearer " + ServerProcess.ADMIN_TOKEN)
+                .header("Authorization", "Bearer " + tokenFor(route.server()))
                 .header("Content-Type", "application/json")
                 .method(
                         route.method(),
@@ -141,6 +152,16 @@ final class RouteCompatibilityIT {
                     ? new Response(200, "")
                     : new Response(response.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
         }
+    }
+
+    /** The ledger accepts only the tokens of its issuer. */
+    private String tokenFor(String server) throws IOException, InterruptedException {
+        if (!server.equals("ledger")) {
+            return ServerProcess.ADMIN_TOKEN;
+        }
+        HttpRequest request = Requests.get(URI.create("http://127.0.0.1:" + ports.get("issuer")), "/token/acme/ann")
+                .build();
+        return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }
 
     private ServerProcess start(String classPath, List<String> programs) throws IOException {
