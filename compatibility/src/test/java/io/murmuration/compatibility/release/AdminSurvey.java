@@ -3,7 +3,6 @@ package io.murmuration.compatibility.release;
 import static io.murmuration.compatibility.release.FixtureNode.NAMES;
 import static io.murmuration.compatibility.release.FixtureNode.join;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.Group;
 import io.murmuration.GroupClient;
 import io.murmuration.Murmuration;
@@ -15,14 +14,11 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.testkit.jvm.FreePorts;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The part of {@link JsonSurvey} that operates three nodes, through the admin API and with {@code murmuration}. */
 final class AdminSurvey {
@@ -57,6 +53,7 @@ final class AdminSurvey {
     private final JsonSurvey survey;
     private final FixtureCluster cluster;
     private final ManagementPorts ports;
+    private final AdminClient n1;
     private final GroupClient cards;
     private final ShardedService service;
     private final GroupClient blocked;
@@ -66,6 +63,7 @@ final class AdminSurvey {
         this.survey = survey;
         this.cluster = cluster;
         this.ports = ports;
+        n1 = new AdminClient(survey, ports.url("n1"));
         cards = cluster.onEach(node -> node.start(Card.group(Card::hold))).get(0);
         service =
                 cluster.onEach(node -> node.start(Card.service(2, Card::hold))).get(0);
@@ -101,7 +99,7 @@ final class AdminSurvey {
         survey.tool("shards", 0, "--url=" + ports.urls());
         JsonSurvey.eventually()
                 .until(
-                        () -> get("groups/blocked/timers").toString(),
+                        () -> n1.get("groups/blocked/timers").toString(),
                         page -> page.contains("PARKED") && page.contains("SET_ASIDE"));
         join(service.ask(new Card.Remind("ann", "distant", Duration.ofDays(1))));
         for (String command : List.of("timers", "effects", "verify")) {
@@ -118,101 +116,103 @@ final class AdminSurvey {
     }
 
     private void report() {
-        List.of("groups", "explain", "nodes", "services").forEach(this::get);
+        List.of("groups", "explain", "explain?probe=true", "nodes", "services").forEach(n1::get);
         String placement = "groups/" + service.definition().placementGroup();
         for (String group : List.of(CARDS, "groups/blocked", placement)) {
-            List.of("", "/explain", "/view", "/views").forEach(part -> get(group + part));
+            List.of("", "/explain", "/view", "/views").forEach(part -> n1.get(group + part));
         }
         for (String list : List.of("timers", "effects")) {
-            get("groups/blocked/" + list + "?limit=2");
-            onGroup(BLOCKED, list, "--limit=2");
+            n1.get("groups/blocked/" + list + "?limit=2");
+            n1.onGroup(BLOCKED, list, "--limit=2");
         }
         String withClosedPort = "--url=" + ports.urls() + ",http://127.0.0.1:"
                 + FreePorts.take(1).get(0);
         survey.tool("status", 1, withClosedPort);
         survey.tool("explain", 1, withClosedPort);
         survey.tool("ok-to-stop", 1, "n1", withClosedPort);
-        onGroup(Card.GROUP, "members");
+        n1.onGroup(Card.GROUP, "members");
         // Only a leader reports the progress of the others.
-        post(CARDS + "/transfer", "{'to':'n1'}");
+        n1.post(CARDS + "/transfer", "{'to':'n1'}");
     }
 
     private void maintain() {
-        post(CARDS + "/transfer", "{'to':'n2'}");
+        n1.post(CARDS + "/transfer", "{'to':'n2'}");
         for (String action : List.of("snapshot", "verify", "reseed")) {
-            post(CARDS + "/" + action, "");
-            onGroup(Card.GROUP, action);
+            n1.post(CARDS + "/" + action, "");
+            n1.onGroup(Card.GROUP, action);
         }
-        onGroup(Card.GROUP, "transfer", "--to=n1");
-        post("groups/" + service.definition().placementGroup() + "/transfer", "{'to':'n1'}");
-        onGroup(Card.GROUP, "backup", "--out=cards.backup");
+        n1.onGroup(Card.GROUP, "transfer", "--to=n1");
+        n1.post("groups/" + service.definition().placementGroup() + "/transfer", "{'to':'n1'}");
+        n1.onGroup(Card.GROUP, "backup", "--out=cards.backup");
         survey.tool("backup --service=" + Card.SERVICE, 0, "--url=" + ports.urls(), "--out=service-backup");
-        post(CARDS + "/backup/stored", "{'taken':" + post(CARDS + "/backup", "").get("taken") + "}");
+        n1.post(
+                CARDS + "/backup/stored",
+                "{'taken':" + n1.post(CARDS + "/backup", "").get("taken") + "}");
         String pause = "{'pause':'" + new UUID(0, 1) + "'";
-        post(SERVICE + "/pause", pause + ",'leaseMillis':60000}");
-        post(SERVICE + "/resume", pause + "}");
-        post(SERVICE + "/resume", "{'pause':'" + new UUID(0, 2) + "'}");
+        n1.post(SERVICE + "/pause", pause + ",'leaseMillis':60000}");
+        n1.post(SERVICE + "/resume", pause + "}");
+        n1.post(SERVICE + "/resume", "{'pause':'" + new UUID(0, 2) + "'}");
     }
 
     private void unblock() {
-        post("groups/blocked/timers/retry", "{'all':true}");
-        onGroup(BLOCKED, "timers retry", "--all");
-        post("groups/blocked/timers/discard", "{'id':'only/aside'}");
-        onGroup(BLOCKED, "timers discard", "only/distant", "--confirm=" + BLOCKED);
-        List<String> effects = get("groups/blocked/effects").findValuesAsText("id");
-        post("groups/blocked/effects/retry", "{'id':'" + effects.get(0) + "'}");
-        onGroup(BLOCKED, "effects retry", effects.get(0));
-        onGroup(BLOCKED, "effects discard", effects.get(0), "--confirm=" + BLOCKED);
-        effects.stream().skip(1).forEach(id -> post("groups/blocked/effects/discard", "{'id':'" + id + "'}"));
+        n1.post("groups/blocked/timers/retry", "{'all':true}");
+        n1.onGroup(BLOCKED, "timers retry", "--all");
+        n1.post("groups/blocked/timers/discard", "{'id':'only/aside'}");
+        n1.onGroup(BLOCKED, "timers discard", "only/distant", "--confirm=" + BLOCKED);
+        List<String> effects = n1.get("groups/blocked/effects").findValuesAsText("id");
+        n1.post("groups/blocked/effects/retry", "{'id':'" + effects.get(0) + "'}");
+        n1.onGroup(BLOCKED, "effects retry", effects.get(0));
+        n1.onGroup(BLOCKED, "effects discard", effects.get(0), "--confirm=" + BLOCKED);
+        effects.stream().skip(1).forEach(id -> n1.post("groups/blocked/effects/discard", "{'id':'" + id + "'}"));
         JsonSurvey.eventually()
-                .until(() -> get("groups/blocked/timers").path("items").isEmpty());
+                .until(() -> n1.get("groups/blocked/timers").path("items").isEmpty());
     }
 
     private void errors() {
         for (String unknown : List.of("groups/none", "services/none", "operations/none", CARDS + "/none")) {
-            survey.request("admin 404", 404, request(unknown, null));
+            survey.request("admin 404", 404, n1.request(unknown, null));
         }
-        survey.request("admin 404", 404, request("backups/none", ""));
-        survey.request("admin 400", 400, request("drain", "{'unknown':1}"));
+        survey.request("admin 404", 404, n1.request("backups/none", ""));
+        survey.request("admin 400", 400, n1.request("drain", "{'unknown':1}"));
         survey.request("admin 401", 401, Requests.post(ports.url("n1"), "/murmuration/drain", ""));
-        survey.request("admin 409", 409, request("groups/blocked/timers/discard", "{'id':'none'}"));
-        survey.tool("snapshot", 2, url(), "--group=none");
+        survey.request("admin 409", 409, n1.request("groups/blocked/timers/discard", "{'id':'none'}"));
+        survey.tool("snapshot", 2, n1.url(), "--group=none");
         survey.tool("ok-to-stop", 2, "none", "--url=" + ports.urls());
     }
 
     /** The drain of n1 is incomplete, because it is the only member of a group. That of n3 moves replicas. */
     private void drain() {
-        post(CARDS + "/transfer", "{'to':'n1'}");
-        post("drain", "{'group':'cards'}");
-        post("drain", "{'group':'blocked'}");
-        post("undrain", "");
-        post(CARDS + "/transfer", "{'to':'n1'}");
-        onGroup(Card.GROUP, "drain");
-        survey.tool("drain --cancel", 0, url());
+        n1.post(CARDS + "/transfer", "{'to':'n1'}");
+        n1.post("drain", "{'group':'cards'}");
+        n1.post("drain", "{'group':'blocked'}");
+        n1.post("undrain", "");
+        n1.post(CARDS + "/transfer", "{'to':'n1'}");
+        n1.onGroup(Card.GROUP, "drain");
+        survey.tool("drain --cancel", 0, n1.url());
 
         String n3 = "{'replicas':true,'node':'n3'}";
-        JsonSurvey.eventually().until(() -> get(SERVICE).path("balanced").asBoolean());
-        CompletableFuture<?> drained = Requests.send(request("drain", n3));
+        JsonSurvey.eventually().until(() -> n1.get(SERVICE).path("balanced").asBoolean());
+        CompletableFuture<?> drained = Requests.send(n1.request("drain", n3));
         JsonSurvey.eventually()
                 .pollInterval(Duration.ofMillis(5))
-                .until(() -> get(SERVICE) != null && drained.isDone());
-        post("drain", n3);
+                .until(() -> n1.get(SERVICE) != null && drained.isDone());
+        n1.post("drain", n3);
         survey.tool("drain", 0, "--url=" + ports.url("n3"));
         survey.tool("drain --cancel", 0, "--url=" + ports.url("n3"));
-        post("undrain", n3);
+        n1.post("undrain", n3);
     }
 
     private void changeMembers() {
-        post(CARDS + "/members/remove", "{'nodes':['n3']}");
-        post(CARDS + "/members/add", "{'nodes':['n3']}");
-        post(CARDS + "/members/set", "{'nodes':['n1','n2','n3']}");
-        onGroup(Card.GROUP, "members remove", "n3");
-        onGroup(Card.GROUP, "members add", "n3");
-        onGroup(Card.GROUP, "members set", "n1", "n2", "n3");
+        n1.post(CARDS + "/members/remove", "{'nodes':['n3']}");
+        n1.post(CARDS + "/members/add", "{'nodes':['n3']}");
+        n1.post(CARDS + "/members/set", "{'nodes':['n1','n2','n3']}");
+        n1.onGroup(Card.GROUP, "members remove", "n3");
+        n1.onGroup(Card.GROUP, "members add", "n3");
+        n1.onGroup(Card.GROUP, "members set", "n1", "n2", "n3");
         replaceDisk();
-        post(CARDS + "/members/replace", "{'node':'n3'}");
+        n1.post(CARDS + "/members/replace", "{'node':'n3'}");
         replaceDisk();
-        onGroup(Card.GROUP, "members replace", "n3");
+        n1.onGroup(Card.GROUP, "members replace", "n3");
     }
 
     private void replaceDisk() {
@@ -224,46 +224,15 @@ final class AdminSurvey {
     private void secondGroup() {
         NAMES.stream().map(node -> startAlone(node, "twin")).toList().forEach(twin -> join(twin.ready()));
         String add = "{'nodes':['n2','n3'],'timeoutMillis':60000}";
-        survey.request("admin 202", 202, request("groups/twin/members/add?wait=0", add));
+        survey.request("admin 202", 202, n1.request("groups/twin/members/add?wait=0", add));
         survey.repeat(() -> survey.tool("status --group=twin", 1, "--url=" + ports.urls()));
-        post("groups/twin/dismiss", "{'node':'n2'}");
-        onGroup("twin", "dismiss", "n3");
+        n1.post("groups/twin/dismiss", "{'node':'n2'}");
+        n1.onGroup("twin", "dismiss", "n3");
     }
 
     private void remove() {
-        post("groups/twin/erase", "{'force':true}");
+        n1.post("groups/twin/erase", "{'force':true}");
         survey.tool("delete-group", 0, "--url=" + ports.url("n2"), "--group=twin", "--confirm=twin");
-        post(CARDS + "/delete", "");
-    }
-
-    /** The option that sends a command to n1. */
-    String url() {
-        return "--url=" + ports.url("n1");
-    }
-
-    void onGroup(String group, String command, String... arguments) {
-        Stream<String> target = Stream.of(url(), "--group=" + group);
-        survey.tool(command, 0, Stream.concat(target, Stream.of(arguments)).toArray());
-    }
-
-    JsonNode get(String path) {
-        return survey.request(nameOf("GET", path), 200, request(path, null));
-    }
-
-    JsonNode post(String path, String body) {
-        return survey.request(nameOf("POST", path), 200, request(path, body));
-    }
-
-    /** The name of a route's document, for a path below {@code /murmuration/}. */
-    static String nameOf(String method, String path) {
-        return "admin " + method + " /"
-                + path.replaceFirst("\\?.*", "").replaceFirst("^(group|service|feed|store)s/[^/]+", "$1s/{$1}");
-    }
-
-    /** A GET if the body is null. Single quotes in the body stand for double ones. */
-    HttpRequest.Builder request(String path, String body) {
-        URI api = ports.url("n1").resolve("/murmuration/");
-        return (body == null ? Requests.get(api, path) : Requests.post(api, path, body.replace('\'', '"')))
-                .header("Authorization", "Bearer " + ServerProcess.ADMIN_TOKEN);
+        n1.post(CARDS + "/delete", "");
     }
 }

@@ -3,7 +3,6 @@ package io.murmuration.compatibility.release;
 import static io.murmuration.compatibility.release.FixtureNode.join;
 import static io.murmuration.compatibility.release.SurveyedShelves.GROUP;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.Group;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
@@ -12,13 +11,12 @@ import io.murmuration.compatibility.release.SurveyedShelves.Borrow;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.projection.Projection;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** The part of {@link JsonSurvey} that shows, exports, imports, projects and purges the {@link SurveyedShelves}. */
-record DataSurvey(JsonSurvey survey, AdminSurvey admin) {
+record DataSurvey(JsonSurvey survey, AdminClient admin) {
     /** A group with a plain state, whose hash is in the journal. */
     static final String PLAIN = "loans";
 
@@ -48,7 +46,9 @@ record DataSurvey(JsonSurvey survey, AdminSurvey admin) {
         admin.onGroup(GROUP, "purge");
         join(SurveyedShelves.restartWithIndex(node, "n1").ready());
         JsonSurvey.eventually()
-                .until(() -> admin.get("groups/" + GROUP).path("entities").has("building"));
+                .until(
+                        () -> admin.get("groups/" + GROUP).path("entities"),
+                        entities -> entities.has("building") && entities.has("schema"));
         join(groups.stop(GROUP));
         join(groups.stop(PLAIN));
     }
@@ -80,6 +80,8 @@ record DataSurvey(JsonSurvey survey, AdminSurvey admin) {
 
     private void changeProjections(List<Projection> projections) {
         String first = "{'projection':'first'}";
+        admin.post("feeds/" + GROUP + "/resume", first);
+        admin.onGroup(GROUP, "projections resume", "second", "--accept-gap", "--confirm=" + GROUP);
         admin.post("feeds/" + GROUP + "/rebuild", first);
         admin.onGroup(GROUP, "projections rebuild", "second", "--confirm=" + GROUP);
         projections.forEach(Projection::close);
@@ -101,14 +103,10 @@ record DataSurvey(JsonSurvey survey, AdminSurvey admin) {
                 "--members=n1,n2,n3");
     }
 
-    /** Each type of line is a document of its own. */
     private Path export(String group, String definition) throws IOException {
         Path file = Path.of(group + ".jsonl");
         admin.onGroup(group, "export", "--out=" + file, definition);
-        for (String text : Files.readAllLines(file)) {
-            JsonNode line = JsonSurvey.parse(text);
-            survey.add("export line (" + line.path("record").asText() + ")", line);
-        }
+        survey.addLines("export line", "record", file);
         return file;
     }
 }

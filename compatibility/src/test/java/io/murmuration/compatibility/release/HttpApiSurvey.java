@@ -4,7 +4,6 @@ import static io.murmuration.compatibility.release.FixtureNode.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.Group;
 import io.murmuration.GroupClient;
@@ -137,9 +136,9 @@ record HttpApiSurvey(JsonSurvey survey) {
 
         try (Stream<String> stream = events(api, "/sums/events?limit=1")) {
             Iterator<String> lines = stream.iterator();
-            readEvent("http event ", lines);
+            survey.addEvent("http event ", lines);
             join(groups.stop("sums"));
-            readEvent("http event ", lines);
+            survey.addEvent("http event ", lines);
         }
         call("unavailable", 503, add(api, "1"));
     }
@@ -198,11 +197,7 @@ record HttpApiSurvey(JsonSurvey survey) {
 
     private void readFeed(URI api, String after, String lastEvent) throws Exception {
         try (Stream<String> stream = events(api, "/added?shard=0&after=" + after)) {
-            Iterator<String> lines = stream.iterator();
-            String event;
-            do {
-                event = readEvent("http feed event ", lines);
-            } while (!event.equals(lastEvent));
+            survey.addEventsUntil(lastEvent, "http feed event ", stream.iterator());
         }
     }
 
@@ -245,22 +240,6 @@ record HttpApiSurvey(JsonSurvey survey) {
         return Requests.CLIENT
                 .send(asAlice(Requests.get(api, target)).build(), HttpResponse.BodyHandlers.ofLines())
                 .body();
-    }
-
-    /** Adds the next server-sent event as an object of its fields, and returns its name. */
-    private String readEvent(String prefix, Iterator<String> lines) {
-        ObjectNode event = JsonNodeFactory.instance.objectNode();
-        for (String line = lines.next(); !line.isEmpty() || !event.has("data"); line = lines.next()) {
-            String[] field = line.split(": ?", 2);
-            if (field[0].equals("data")) {
-                event.set("data", JsonSurvey.parse(field[1]));
-            } else if (!field[0].isEmpty()) {
-                event.put(field[0], field[1]);
-            }
-        }
-        String name = event.path("event").asText("message");
-        survey.add(prefix + name, event);
-        return name;
     }
 
     private JsonNode call(String name, int status, HttpRequest.Builder request) {

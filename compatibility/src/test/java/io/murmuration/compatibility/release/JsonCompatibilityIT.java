@@ -79,14 +79,18 @@ final class JsonCompatibilityIT {
                 .allMatch(command -> documents.stream().anyMatch(name -> (name + " ").startsWith(command)));
     }
 
-    /** The console and a backup are not JSON, and an operation has the result of the request that started it. */
+    /**
+     * The console, a backup and log entries are not JSON, and an operation has the result of the request that started
+     * it.
+     */
     @OnNewestRelease
     @Tag("extended")
     void recordsEveryRouteOfTheAdminApi(Release release) throws Exception {
         List<String> routes = release.recorded("routes.txt").stream()
                 .filter(line -> line.matches("management (GET|POST) /murmuration/(?!console|backups|operations).*"))
+                .filter(line -> !line.contains("/log/entries "))
                 .map(line -> line.split(" (/murmuration/)?", -1))
-                .map(words -> AdminSurvey.nameOf(words[1], words[2]))
+                .map(words -> AdminClient.nameOf(words[1], words[2]))
                 .toList();
 
         assertThat(routes)

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
  * only that the field exists. A field that programs branch on has its value in place of its type.
  */
 final class JsonFields {
-    /** The codes of errors, and what a client generator takes from an OpenAPI document. */
-    private static final Pattern WITH_VALUE = Pattern.compile("\\.(code|outcome|field)"
+    /** The codes of errors and verdicts, and what a client generator takes from an OpenAPI document. */
+    private static final Pattern WITH_VALUE = Pattern.compile("\\.(code|outcome|field|verdict|readiness)"
             + "|\\.(paths|components)\\..*\\.(type|format|\\$ref|operationId|in|enum|const|required)(\\[])?");
 
     /** Whether these are null depends on the moment. */
@@ -122,11 +122,16 @@ final class JsonFields {
                     fields));
         }
         for (Map.Entry<String, JsonNode> field : value.properties()) {
-            String key = NODE_NAME.matcher(field.getKey()).matches()
-                    ? "NODE"
-                    : field.getKey().replace(' ', '_');
-            collect(path + "." + key, field.getValue(), fields);
+            collect(path + "." + keyOf(path, field.getKey()), field.getValue(), fields);
         }
+    }
+
+    /** Which nodes and groups are keys depends on the placement. */
+    private static String keyOf(String path, String name) {
+        if (path.equals(".reaches")) {
+            return "GROUP";
+        }
+        return NODE_NAME.matcher(name).matches() ? "NODE" : name.replace(' ', '_');
     }
 
     private static String describe(String path, JsonNode value) {

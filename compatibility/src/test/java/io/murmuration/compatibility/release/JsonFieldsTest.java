@@ -24,6 +24,8 @@ final class JsonFieldsTest {
             {"a": [{"b": "x"}]} | {"a": []}           | .a[].b string
             {"a": [{"b": "x"}]} | {"a": {"b": "x"}}   | .a[].b string
             {"a": {"n1": true}} | {"a": {"n2": true}} |
+            {"reaches": {"a": 1}} | {"reaches": {"b": 1}} |
+            {"verdict": "safe"} | {"verdict": "fine"} | .verdict "safe"
             {"why": "x"}        | {"why": null}       |
             {"why": null}       | {"why": 1}          | .why string or null
             {"code": "busy"}    | {"code": "full"}    | .code "busy"

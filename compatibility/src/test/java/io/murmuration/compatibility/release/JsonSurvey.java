@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.tool.MurmurationCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -54,10 +56,12 @@ final class JsonSurvey {
         FixtureCluster cluster =
                 new FixtureCluster(Path.of("").toAbsolutePath(), NAMES, name -> ports.options(name, options));
         AdminSurvey admin = new AdminSurvey(survey, cluster, ports);
+        TenantsSurvey tenants = new TenantsSurvey(survey);
         OfflineSurvey offline = new OfflineSurvey(survey);
         offline.run(Path.of(files[2]));
         new HttpApiSurvey(survey).run(cluster.node("n1"));
-        new DataSurvey(survey, admin).run(cluster.node("n1"));
+        new DataSurvey(survey, new AdminClient(survey, ports.url("n1"))).run(cluster.node("n1"));
+        tenants.run();
         admin.run();
         join(cluster.node("n1").stop());
         offline.readStoppedNode(Path.of("n1"));
@@ -138,9 +142,40 @@ final class JsonSurvey {
                 .execute(words);
     }
 
-    /** Adds a status or an exit code by its value, so that a {@link Correction} can change it. */
-    void addCode(String name, int code) {
-        add(name, JSON.createObjectNode().put("code", code));
+    /** Adds a status, an exit code or a constant by its value, so that a {@link Correction} can change it. */
+    void addCode(String name, Object code) {
+        add(name, JSON.createObjectNode().set("code", JSON.valueToTree(code)));
+    }
+
+    /** Adds a file of JSON Lines, with a document for each value of a field. */
+    void addLines(String name, String field, Path file) throws IOException {
+        for (String text : Files.readAllLines(file)) {
+            JsonNode line = parse(text);
+            add(name + " (" + line.path(field).asText() + ")", line);
+        }
+    }
+
+    void addEventsUntil(String lastEvent, String prefix, Iterator<String> lines) {
+        String event;
+        do {
+            event = addEvent(prefix, lines);
+        } while (!event.equals(lastEvent));
+    }
+
+    /** Adds the next server-sent event as an object of its fields, and returns its name. */
+    String addEvent(String prefix, Iterator<String> lines) {
+        ObjectNode event = JSON.createObjectNode();
+        for (String line = lines.next(); !line.isEmpty() || !event.has("data"); line = lines.next()) {
+            String[] field = line.split(": ?", 2);
+            if (field[0].equals("data")) {
+                event.set("data", parse(field[1]));
+            } else if (!field[0].isEmpty()) {
+                event.put(field[0], field[1]);
+            }
+        }
+        String name = event.path("event").asText("message");
+        add(prefix + name, event);
+        return name;
     }
 
     JsonNode add(String name, JsonNode document) {

@@ -31,7 +31,7 @@ import javax.net.ssl.TrustManagerFactory;
 /**
  * A node beside the {@link MeteredNodes} that uses what has had series of its own since 0.3.0: entities on disk,
  * backups, certificates, and the observations of calls and HTTP requests. Since 0.4.0, it also has a feed, a projection
- * and an index that is being built.
+ * and an index that is being built. Since 0.5.0, an archiver has reported to it.
  */
 record MeteredEntitiesNode(HttpClient https, URI management) {
     private static final String ALIAS = "metered";
@@ -61,8 +61,20 @@ record MeteredEntitiesNode(HttpClient https, URI management) {
             SurveyedShelves.start(node, "n3");
             SurveyedShelves.project(SurveyedShelves.restartWithIndex(node, "n3"), "lagging");
         }
-        return new MeteredEntitiesNode(
+        MeteredEntitiesNode started = new MeteredEntitiesNode(
                 HttpClient.newBuilder().sslContext(tls).build(), URI.create("https://127.0.0.1:" + ports.get(1)));
+        if (release.isAtLeast(Release.V0_5_0)) {
+            started.reportArchive();
+        }
+        return started;
+    }
+
+    private void reportArchive() throws Exception {
+        HttpResponse<String> response = https.send(
+                AdminClient.request(management, "archive/pin", ArchiveSurvey.pin(Card.GROUP))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 
     String scrape() {

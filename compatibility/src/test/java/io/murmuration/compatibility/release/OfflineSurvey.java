@@ -41,6 +41,7 @@ record OfflineSurvey(JsonSurvey survey) {
     /** Reads what the surveyed build has written itself, and then makes its journal lose its end. */
     void readStoppedNode(Path node) throws Exception {
         readEntries(node, AdminSurvey.BLOCKED);
+        readRecords(node, AdminSurvey.BLOCKED);
         readRecords(node, DataSurvey.PLAIN);
         String group = "--group=" + AdminSurvey.BLOCKED;
         String[] dump = {"journal", "dump", node.toString(), group, "--class-path=."};
@@ -51,12 +52,12 @@ record OfflineSurvey(JsonSurvey survey) {
         survey.tool("recover --accept-loss", 1, "--data-dir=" + node, group, "--confirm=" + AdminSurvey.BLOCKED);
     }
 
-    private void readEntries(Path node, String group) {
+    void readEntries(Path node, String group) {
         lines("journal dump", node, "--json", "--group", group);
         lines("journal export", node, "--group", group);
     }
 
-    private void readRecords(Path node, String group) {
+    void readRecords(Path node, String group) {
         lines("journal dump --records", node, "--json", "--group", group);
     }
 
