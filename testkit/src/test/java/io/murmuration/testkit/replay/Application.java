@@ -45,6 +45,8 @@ final class Application {
         ENTITIES,
         /** Entities with a second kind, a table, indices and requests. */
         TABLES,
+        /** With {@link #TABLES}: partitions, in which folds call other entities. */
+        CALLS,
         MUTABLE,
         FEED,
         /** The only shard of a service, which receives what it sends. */
@@ -214,8 +216,9 @@ final class Application {
                 .onRows(
                         Other.class,
                         (box, rows, other, meta) -> run(box, rows, new Do(other.key(), other.program()), meta));
-        return entities(initial)
-                .table(Programs.ITEMS)
+        EntityBuilder<Box> first = entities(initial);
+        first = has(Trait.CALLS) ? first.partitionedAt('/').calling(Do.class, Other.class) : first;
+        return first.table(Programs.ITEMS)
                 .index(Programs.BY_RANK)
                 .index(Programs.BY_TEXT)
                 .index(Index.of("value", Box.class, Box::value).addedIn(1))

@@ -81,6 +81,7 @@ final class DrivenReplica implements ReplicaHost {
     private MachineDriver driver;
     private Blocks snapshot;
     private String verified;
+    private long stateShape;
 
     DrivenReplica(Application application, SnapshotStore.Storage storage, List<String> transcript) {
         this.application = application;
@@ -91,7 +92,8 @@ final class DrivenReplica implements ReplicaHost {
     /** The snapshot is null for an empty log, and the runner is null unless the replica delivers effects. */
     DrivenReplica start(Blocks from, NotedResults noted, EffectRunner effects) {
         core = machine(application.machine, from);
-        ResultTracker.attach(core, application.digests, noted, List.of());
+        stateShape = ResultTracker.attach(core, application.digests, noted, List.of())
+                .sharedShape();
         driver = new MachineDriver(
                 new ReplicaId("recorded", GROUP, SELF),
                 core,
@@ -194,7 +196,10 @@ final class DrivenReplica implements ReplicaHost {
     @Override
     public void send(Endpoint endpoint, String node, Wire wire) {
         if (wire.body() instanceof MachineRpc.OutcomeHash hash) {
-            hashes.insert(0, " " + hash.shape() + ":" + Long.toHexString(hash.chain()));
+            // The hash of a plain state is printed when it is noted. When it is sent depends on the replica's clock.
+            if (hash.shape() != stateShape) {
+                hashes.insert(0, " " + hash.shape() + ":" + Long.toHexString(hash.chain()));
+            }
         } else if (wire.body() instanceof MachineRpc.SchemaReport report && report.asks()) {
             // The peer runs the same release.
             mailbox.add(new Wire(GROUP, PEER, core.appliedState().schema().report(report.applied(), false)));

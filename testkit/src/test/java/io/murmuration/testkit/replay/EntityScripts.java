@@ -40,8 +40,10 @@ final class EntityScripts {
         leader.run("a", "add 1");
         leader.abandonDryRun("add 1000");
         leader.append(new Payload.NoOp());
-        leader.abandonDryRun("add 1000");
-        leader.overwrite("add 1");
+        if (!leader.logsResults()) {
+            leader.abandonDryRun("add 1000");
+            leader.overwrite("add 1");
+        }
         leader.title("work for an entity that a member cannot read waits for a retry");
         leader.run("b", "timer t 1, emit stuck > add 1");
         leader.withhold("b");
@@ -128,7 +130,7 @@ final class EntityScripts {
         leader.title("a duplicate, a pause and the wrong shard");
         leader.run(own, "send " + own + " > add 1");
         Entry envelope = leader.log.entries.get(leader.log.entries.size() - 2);
-        leader.submit(leader.proposed(((Payload.Proposed) envelope.payload()).command()));
+        leader.submit(leader.proposed(((Payload.Proposed) envelope.payload().unevaluated()).command()));
         DeliveryPause pause = new DeliveryPause(1, leader::sendToShard, leader.replica::millis);
         pause.pause(DrivenReplica.GROUP, Duration.ofMinutes(1), Duration.ZERO);
         leader.run(own, "send " + own + " > add 1");

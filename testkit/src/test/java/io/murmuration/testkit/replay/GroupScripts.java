@@ -149,6 +149,9 @@ final class GroupScripts {
         leader.release();
         leader.runOnce("add 1, emit stuck", "refused");
         leader.release();
+        if (leader.logsResults()) {
+            return;
+        }
         leader.title("a committed entry is applied although a dry run would refuse it");
         leader.run("a", "emit stuck 2");
         leader.append(leader.proposed(leader.encoded(new Do("a", "emit stuck"))));

@@ -99,6 +99,11 @@ final class LeaderScript {
         return members.featureLevel();
     }
 
+    /** Whether each command needs a dry run, whose result is logged with it. */
+    boolean logsResults() {
+        return application.hasEntities() && level() >= FeatureLevel.KEPT_WORK;
+    }
+
     void title(String text) {
         replica.print("# " + text);
     }

@@ -28,6 +28,9 @@ final class Programs {
     static final Index<Item, String> BY_TEXT =
             ITEMS.index("text", Item::text).addedIn(1).removedIn(3);
 
+    /** The instruction {@code fail} throws until this much log time has elapsed. */
+    static final Duration FAILS_FOR = Duration.ofSeconds(5);
+
     sealed interface Change {
         String key();
     }
@@ -128,7 +131,13 @@ final class Programs {
                                 .toString());
             case "reject" -> Applied.<S, String>rejected(state, "no" + name).withActions(result.actions());
             case "reject-typed" -> Applied.rejectedWith(state, new Reason(state.value(), name));
-            case "throw" -> throw new IllegalStateException("on purpose");
+            case "throw" -> fail();
+            case "fail" -> meta.elapsed().compareTo(FAILS_FOR) < 0 ? fail() : result;
+            case "caller" -> with(result, state.plus(0, meta.caller().orElse("none")), result.reply());
+            case "call" ->
+                with(result, state, rows.call(new Do(name, next.program())).reply());
+            case "call-other" ->
+                with(result, state, rows.call(new Other(name, next.program())).reply());
             case "overflow" -> throw new StackOverflowError();
             case "allocate" -> throw new OutOfMemoryError("Java heap space");
             case "timer" -> result.schedule(name, Duration.ofMillis(number), next);
@@ -148,12 +157,17 @@ final class Programs {
         };
     }
 
+    private static <S> Applied<S, String> fail() {
+        throw new IllegalStateException("on purpose");
+    }
+
     private static String useRows(Rows rows, String instruction, String name, int number) {
         switch (instruction) {
             case "put" -> rows.put(ITEMS, name, new Item(number, ""));
             case "fill" -> IntStream.range(0, number).forEach(at -> rows.put(ITEMS, "r" + at, new Item(at, name)));
             case "undeclared" -> rows.put(Table.of("undeclared", Item.class), "r", new Item(0, ""));
             case "remove" -> rows.delete(ITEMS, name);
+            case "keep" -> rows.keepOnRejection();
             case "texts" -> rows.page(BY_TEXT.all());
             case "top" -> {
                 return rows.page(BY_RANK.all().descending().limitedTo(2))

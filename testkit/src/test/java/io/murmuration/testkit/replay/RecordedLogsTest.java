@@ -1,5 +1,6 @@
 package io.murmuration.testkit.replay;
 
+import static io.murmuration.testkit.replay.Application.Trait.CALLS;
 import static io.murmuration.testkit.replay.Application.Trait.ENTITIES;
 import static io.murmuration.testkit.replay.Application.Trait.FEED;
 import static io.murmuration.testkit.replay.Application.Trait.MUTABLE;
@@ -15,6 +16,7 @@ import io.murmuration.actor.MachineMessage;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.storage.NotedResults;
 import io.murmuration.testkit.replay.Application.Trait;
 import io.murmuration.testkit.replay.SnapshotStore.Storage;
@@ -44,10 +46,10 @@ final class RecordedLogsTest {
     private record Scenario(int level, Set<Trait> traits, List<Consumer<LeaderScript>> scripts) {}
 
     static {
-        for (int level = 0; level <= 6; level++) {
+        for (int level = 0; level <= 7; level++) {
             add("plain", level, Set.of(), List.of(GroupScripts::all));
         }
-        for (int level = 5; level <= 6; level++) {
+        for (int level = 5; level <= 7; level++) {
             add(
                     "entities",
                     level,
@@ -78,12 +80,28 @@ final class RecordedLogsTest {
                 Set.of(TABLES, FEED, SHARD),
                 List.of(GroupScripts::timersAndEffects, GroupScripts::feed, EntityScripts::tables));
         add("two-shards", 6, Set.of(ENTITIES, TWO_SHARDS), List.of(EntityScripts::twoShards));
-        add("results", 7, Set.of(TABLES, FEED, STRICT), List.of(EntityScripts::results));
-        add("shard-results", 7, Set.of(TABLES, FEED, SHARD, STRICT), List.of(EntityScripts::results));
         add("plain-from", 0, Set.of(FEED), List.of(GroupScripts::activations));
         add("shard-plain-from", 3, Set.of(SHARD, FEED), List.of(GroupScripts::activations));
         add("tables-from", 5, Set.of(TABLES, FEED), List.of(GroupScripts::activations));
         add("shard-tables-from", 5, Set.of(TABLES, FEED, SHARD), List.of(GroupScripts::activations));
+        addLevel7();
+    }
+
+    private static void addLevel7() {
+        add("results", 7, Set.of(TABLES, FEED, STRICT), List.of(EntityScripts::results));
+        add("shard-results", 7, Set.of(TABLES, FEED, SHARD, STRICT), List.of(EntityScripts::results));
+        add("tables", 7, Set.of(TABLES, FEED), List.of(GroupScripts::feed, EntityScripts::tables));
+        add("tables-maintenance", 7, Set.of(TABLES, FEED), List.of(KeptWorkScripts::maintenance));
+        add("two-shards", 7, Set.of(ENTITIES, TWO_SHARDS), List.of(EntityScripts::twoShards));
+        add("plain-kept", 7, Set.of(FEED), List.of(KeptWorkScripts::setAside, KeptWorkScripts::callers));
+        List<Consumer<LeaderScript>> kept =
+                List.of(KeptWorkScripts::setAside, KeptWorkScripts::callers, KeptWorkScripts::rows);
+        add("tables-kept", 7, Set.of(TABLES, FEED), kept);
+        add("shard-tables-kept", 7, Set.of(TABLES, FEED, SHARD), kept);
+        add("calls", 7, Set.of(TABLES, FEED, CALLS), List.of(KeptWorkScripts::calls));
+        add("shard-calls", 7, Set.of(TABLES, FEED, CALLS, SHARD), List.of(KeptWorkScripts::calls));
+        add("plain-from", 6, Set.of(FEED), List.of(KeptWorkScripts::activation));
+        add("shard-tables-from", 6, Set.of(TABLES, FEED, SHARD), List.of(KeptWorkScripts::activation));
     }
 
     private static void add(String name, int level, Set<Trait> traits, List<Consumer<LeaderScript>> scripts) {
@@ -109,7 +127,13 @@ final class RecordedLogsTest {
 
     /** An entry with a result never has another dry run. */
     static Stream<Arguments> logsWithoutResults() throws IOException {
-        return logsAndStorage().filter(each -> !each.get()[0].toString().contains("results-"));
+        List<Path> withResults = new ArrayList<>();
+        for (Path file : logs()) {
+            if (StoredLog.read(file).entries.stream().anyMatch(entry -> entry.payload() instanceof Payload.Evaluated)) {
+                withResults.add(file);
+            }
+        }
+        return logsAndStorage().filter(each -> !withResults.contains((Path) each.get()[0]));
     }
 
     private static Application applicationOf(Path file) {

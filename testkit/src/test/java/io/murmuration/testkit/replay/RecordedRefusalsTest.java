@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
@@ -124,6 +125,14 @@ final class RecordedRefusalsTest {
                     leader -> leader.fillHeap(130)),
             new Cause("a full queue and a large event", ANY, "emit stuck 4", "emit stuck, publish *123000"));
 
+    private static final List<Cause> CAUSES_OF_CALLS = List.of(
+            new Cause("a called fold that rejects", ANY, "", "add 1, call b/c > reject"),
+            new Cause("a called fold that throws", ANY, "", "add 1, call b/c > throw"),
+            new Cause("a call to another partition", ANY, "", "add 1, call c"),
+            new Cause("a call to a running fold", ANY, "", "add 1, call b"),
+            new Cause("a call with an invalid key", ANY, "", "add 1, call"),
+            new Cause("a called fold with a full queue", ANY, "emit stuck 4", "call b/c > emit stuck"));
+
     private final List<String> transcript = new ArrayList<>();
 
     static Stream<Arguments> groups() {
@@ -135,7 +144,12 @@ final class RecordedRefusalsTest {
                 Arguments.of("tables", 5, Set.of(TABLES, FEED)),
                 Arguments.of("tables", 6, Set.of(TABLES, FEED)),
                 Arguments.of("tables-strict", 6, Set.of(TABLES, FEED, STRICT, REFUSES_KEYS)),
-                Arguments.of("shard-tables", 6, Set.of(TABLES, FEED, SHARD)));
+                Arguments.of("shard-tables", 6, Set.of(TABLES, FEED, SHARD)),
+                Arguments.of("plain", 7, Set.of(FEED)),
+                Arguments.of("plain-strict", 7, Set.of(FEED, STRICT, REFUSES_KEYS)),
+                Arguments.of("tables", 7, Set.of(TABLES, FEED)),
+                Arguments.of("tables-strict", 7, Set.of(TABLES, FEED, STRICT, REFUSES_KEYS)),
+                Arguments.of("shard-tables", 7, Set.of(TABLES, FEED, SHARD)));
     }
 
     @ParameterizedTest(name = "{0} at level {1}")
@@ -186,11 +200,27 @@ final class RecordedRefusalsTest {
     }
 
     @Test
-    void aLeaderWithoutOptionsRefusesAsRecorded() throws IOException {
+    void aLeaderRefusesCallsAsRecorded() throws IOException {
+        Application application = Application.of(Set.of(TABLES, FEED, Trait.CALLS));
+        for (Cause cause : CAUSES_OF_CALLS) {
+            for (Origin origin : ORIGINS) {
+                run(
+                        cause.name() + ", from " + origin.name(),
+                        new LeaderScript(application, 7, false),
+                        leader -> provoke(leader, cause, origin));
+            }
+        }
+        run("a call at level 6", new LeaderScript(application, 6, false), leader -> leader.run("b", "call b/c"));
+        Recordings.requireNewest("refusals-calls-7", transcript, null);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 7})
+    void aLeaderWithoutOptionsRefusesAsRecorded(int level) throws IOException {
         for (Trait state : List.of(MUTABLE, ENTITIES)) {
             Application application = Application.of(Set.of(Trait.DEFAULTS, state));
             BiConsumer<String, Consumer<LeaderScript>> cell =
-                    (title, script) -> run(state + ": " + title, new LeaderScript(application, 6, false), script);
+                    (title, script) -> run(state + ": " + title, new LeaderScript(application, level, false), script);
             cell.accept(
                     "a value that is no command",
                     leader -> leader.submit(leader.proposed(application.codec.encode("text"))));
@@ -208,7 +238,7 @@ final class RecordedRefusalsTest {
                 leader.runOnce("reply *70000", "large");
             });
         }
-        Recordings.requireNewest("refusals-defaults-6", transcript, null);
+        Recordings.requireNewest("refusals-defaults-" + level, transcript, null);
     }
 
     private static void retryWithoutMemory(LeaderScript leader) {
