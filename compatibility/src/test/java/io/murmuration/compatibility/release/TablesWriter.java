@@ -111,9 +111,8 @@ final class TablesWriter {
         LibraryScript branch = new LibraryScript(cluster, node -> node.start(Library.group(NEVER)));
         LibraryScript turnstile = new LibraryScript(cluster, node -> node.start(Turnstile.group()));
         List<LibraryScript> scripts = List.of(library, imported, resharded, branch, turnstile);
-        PendingWork build = pendingBuild(cluster, library.client);
-        await().until(() -> join(build.timers(null, 1)).items().stream()
-                .anyMatch(timer -> timer.state() == PendingWork.TimerState.SET_ASIDE));
+        Replica<?> building = building(library.client);
+        await().until(() -> isSetAside(building) || isBlocked(building));
         // The next event trims this one.
         join(turnstile.client.ask(new Turnstile.Visit("x".repeat(Turnstile.FEED_BYTES))));
         createAndDelete(branch.client, "deleted-before-the-purge");
@@ -140,19 +139,30 @@ final class TablesWriter {
         // Makes every replica apply the tail.
         scripts.stream().flatMap(this::replicas).forEach(replica -> join(replica.read(state -> true)));
         recorded = true;
-        join(build.retryTimers(TIMEOUT));
+        if (isSetAside(building)) {
+            join(building.admin().pendingWork().retryTimers(TIMEOUT));
+        }
     }
 
-    /** The pending work of the shard whose index is unfinished. */
-    private static PendingWork pendingBuild(FixtureCluster cluster, GroupClient library) {
+    /** A replica of the shard whose index is unfinished. */
+    private Replica<?> building(GroupClient library) {
         ShardedGroup<?> service = ((ShardedService) library).definition();
-        return cluster.replicas(service.groupName(service.shardOf(COLLECTOR)))
-                .get(0)
-                .admin()
-                .pendingWork();
+        return cluster.replicas(service.groupName(service.shardOf(COLLECTOR))).get(0);
     }
 
-    /** Sets the build aside after one step, which the snapshots hold, and crashes after another, which is logged. */
+    /** In 0.4.0, a build is a timer, which needs a retry after a failure. */
+    private static boolean isSetAside(Replica<?> building) {
+        return join(building.admin().pendingWork().timers(null, 1)).items().stream()
+                .anyMatch(timer -> timer.state() == PendingWork.TimerState.SET_ASIDE);
+    }
+
+    /** In later releases, a blocked build continues by itself. 0.4.0 lacks this constant. */
+    private static boolean isBlocked(Replica<?> building) {
+        return join(building.explain()).findings().stream()
+                .anyMatch(finding -> finding.kind().name().equals("INDEX_BLOCKED"));
+    }
+
+    /** Stops the build after one step, which the snapshots hold, and crashes after another, which is logged. */
     private Integer interrupt(Integer number) {
         if (number == IN_SECOND_STEP && !recorded) {
             throw new IllegalStateException("The build waits for the recording.");
