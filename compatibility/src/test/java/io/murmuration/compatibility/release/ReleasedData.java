@@ -7,10 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The archives of data that the releases wrote. They are never rewritten. */
 final class ReleasedData {
     static final String EARLIER_WITH_SERVICES = "io.murmuration.compatibility.release.ReleasedData#earlierWithServices";
+    static final String WITH_TABLES = "io.murmuration.compatibility.release.ReleasedData#withTables";
 
     /** The subdirectory that {@link ServicesWriter} fills. {@link FixtureWriter} fills the root. */
     private static final String SERVICES = "services";
@@ -20,6 +22,9 @@ final class ReleasedData {
 
     /** Ends the name of the archive that {@link TablesWriter} fills. */
     private static final String TABLES = "-tables";
+
+    /** Ends the name of the archive that {@link ResultsWriter} fills. */
+    private static final String RESULTS = "-results";
 
     private ReleasedData() {}
 
@@ -42,6 +47,15 @@ final class ReleasedData {
     /** The releases that have kinds, tables, answers, feeds and exports. */
     static List<Release> withTables() {
         return List.copyOf(EnumSet.range(Release.V0_4_0, Release.NEWEST));
+    }
+
+    static List<Release> earlierWithTables() {
+        return Release.earlier().stream().filter(withTables()::contains).toList();
+    }
+
+    /** The releases that have logged results, partitions, atomic commands and archives. */
+    static List<Release> withResults() {
+        return List.copyOf(EnumSet.range(Release.V0_5_0, Release.NEWEST));
     }
 
     static void extract(Release release, Path directory) throws IOException {
@@ -73,6 +87,12 @@ final class ReleasedData {
         return directory.resolve("tables");
     }
 
+    /** Returns the directory with the data of {@link ResultsWriter}. */
+    static Path extractResults(Release release, Path directory) throws IOException {
+        extract(archive(release, RESULTS), directory.resolve("results"));
+        return directory.resolve("results");
+    }
+
     /** Runs the writers of each archive that is missing. */
     static void recordMissing(Path scratch) throws Exception {
         for (Release release : Release.values()) {
@@ -87,6 +107,7 @@ final class ReleasedData {
         }
         recordMissing(withEntities(), ENTITIES, EntitiesWriter.class, scratch);
         recordMissing(withTables(), TABLES, TablesWriter.class, scratch);
+        recordMissing(withResults(), RESULTS, ResultsWriter.class, scratch);
     }
 
     private static void recordMissing(List<Release> releases, String suffix, Class<?> writer, Path scratch)
@@ -95,7 +116,17 @@ final class ReleasedData {
             if (!Files.exists(archive(release, suffix))) {
                 Path data = scratch.resolve(release.version() + suffix);
                 run(release, scratch, writer, data);
+                deleteDiagnostics(data);
                 Zip.create(data, archive(release, suffix));
+            }
+        }
+    }
+
+    /** RocksDB never reads its file {@code LOG}, which names local paths. */
+    private static void deleteDiagnostics(Path data) throws IOException {
+        try (Stream<Path> files = Files.walk(data)) {
+            for (Path file : files.filter(path -> path.endsWith("LOG")).toList()) {
+                Files.delete(file);
             }
         }
     }

@@ -4,6 +4,8 @@ import static io.murmuration.compatibility.release.FixtureNode.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.actor.StoredForms;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.persistence.JournalInspection;
 import java.nio.file.Files;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,22 +102,40 @@ final class ReleasedDataIT {
                 assertThat(journal.tornTail()).isNull();
                 assertThat(journal.snapshots()).hasSizeGreaterThanOrEqualTo(2);
                 assertThat(journal.streams()).hasSizeGreaterThanOrEqualTo(3);
-                for (JournalInspection.Stream stream : journal.streams()) {
-                    journal.events(stream.persistenceId(), 1, Long.MAX_VALUE, event -> addKinds(event, kinds));
+                for (StoreRecord record : recordsOf(journal)) {
+                    kinds.add(record.getClass().getSimpleName());
+                    payloadsOf(record)
+                            .forEach(payload -> kinds.add(payload.getClass().getSimpleName()));
                 }
             }
         }
         return kinds;
     }
 
-    private static void addKinds(JournalInspection.Event event, Set<String> kinds) {
-        byte[] bytes = new byte[event.payload().remaining()];
-        event.payload().duplicate().get(bytes);
-        StoreRecord record = StoredForms.record(event.serializer(), event.manifest(), bytes);
-        kinds.add(record.getClass().getSimpleName());
-        if (record instanceof StoreRecord.EntriesAppended appended) {
-            appended.entries()
-                    .forEach(entry -> kinds.add(entry.payload().getClass().getSimpleName()));
+    /** The payloads of all log entries in a node's journal. */
+    static List<Payload> payloadsOf(Path node) {
+        try (JournalInspection journal = JournalInspection.of(node)) {
+            return recordsOf(journal).stream()
+                    .flatMap(ReleasedDataIT::payloadsOf)
+                    .toList();
         }
+    }
+
+    private static Stream<Payload> payloadsOf(StoreRecord record) {
+        return record instanceof StoreRecord.EntriesAppended appended
+                ? appended.entries().stream().map(Entry::payload)
+                : Stream.empty();
+    }
+
+    private static List<StoreRecord> recordsOf(JournalInspection journal) {
+        List<StoreRecord> records = new ArrayList<>();
+        for (JournalInspection.Stream stream : journal.streams()) {
+            journal.events(stream.persistenceId(), 1, Long.MAX_VALUE, event -> {
+                byte[] bytes = new byte[event.payload().remaining()];
+                event.payload().duplicate().get(bytes);
+                records.add(StoredForms.record(event.serializer(), event.manifest(), bytes));
+            });
+        }
+        return records;
     }
 }
