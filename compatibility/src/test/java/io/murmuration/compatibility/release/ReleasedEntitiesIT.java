@@ -43,6 +43,13 @@ final class ReleasedEntitiesIT {
         requireFinished(data, data, EntitiesWriter.STORAGE);
     }
 
+    @ParameterizedTest
+    @MethodSource("io.murmuration.compatibility.release.ReleasedData#earlierWithEntities")
+    @Tag("slow")
+    void finishesTheWorkInTheDataDirectoriesOfEarlierReleases(Release release) throws Exception {
+        finishesTheWorkInTheDataDirectories(release);
+    }
+
     /** {@link ReleasedTablesIT} converts those of the newest release. */
     @ParameterizedTest
     @MethodSource("io.murmuration.compatibility.release.ReleasedData#earlierWithEntities")

@@ -42,7 +42,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * This build shows the kinds, tables and feeds of a release as that release did, finishes its index builds and answers,
@@ -51,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("extended")
 @Tag("parallel")
 final class ReleasedTablesIT {
-    private static final String RELEASES = "io.murmuration.compatibility.release.ReleasedData#withTables";
+    private static final String EARLIER = "io.murmuration.compatibility.release.ReleasedData#earlierWithTables";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** Holds the pending requests and answers back until the state has been compared. */
@@ -79,14 +78,27 @@ final class ReleasedTablesIT {
     }
 
     @ParameterizedTest
-    @MethodSource(RELEASES)
+    @MethodSource(EARLIER)
+    @Tag("slow")
+    void continuesFromTheDataDirectoriesOfEarlierReleases(Release release) throws Exception {
+        continuesFromTheDataDirectories(release);
+    }
+
+    @ParameterizedTest
+    @MethodSource(ReleasedData.WITH_TABLES)
     @Tag("slow")
     void convertsTheTablesBetweenHeapAndDisk(Release release) throws Exception {
         requireContinued(ReleasedData.extractTables(release, directory), ReopenedCluster.OTHER_STORAGE);
     }
 
     @ParameterizedTest
-    @MethodSource(RELEASES)
+    @MethodSource(EARLIER)
+    @Tag("slow")
+    void exportsAndImportsLikeEarlierReleases(Release release) throws Exception {
+        exportsAndImportsLikeTheRelease(release);
+    }
+
+    @OnNewestRelease
     void exportsAndImportsLikeTheRelease(Release release) throws Exception {
         Path backups = ReleasedData.extractTables(release, directory).resolve(ServicesWriter.BACKUPS);
         TablesWriter.EXPORTED.forEach((name, definition) -> {
@@ -109,11 +121,22 @@ final class ReleasedTablesIT {
                 .toList();
     }
 
-    @ParameterizedTest(name = "imported: {0}")
-    @ValueSource(booleans = {false, true})
+    @ParameterizedTest
+    @MethodSource(ReleasedData.WITH_TABLES)
     @Tag("slow")
-    void continuesFromTheBackupsAndExports(boolean imported) throws Exception {
-        Path backups = ReleasedData.extractTables(Release.NEWEST, directory).resolve(ServicesWriter.BACKUPS);
+    void continuesFromTheBackups(Release release) throws Exception {
+        requireContinuedAfterRestore(release, false);
+    }
+
+    @ParameterizedTest
+    @MethodSource(ReleasedData.WITH_TABLES)
+    @Tag("slow")
+    void continuesFromTheExports(Release release) throws Exception {
+        requireContinuedAfterRestore(release, true);
+    }
+
+    private void requireContinuedAfterRestore(Release release, boolean imported) throws Exception {
+        Path backups = ReleasedData.extractTables(release, directory).resolve(ServicesWriter.BACKUPS);
         if (imported) {
             TablesWriter.EXPORTED.forEach((name, definition) -> murmuration(
                     "import",
