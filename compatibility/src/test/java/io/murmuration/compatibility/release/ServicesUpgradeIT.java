@@ -39,8 +39,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * JVMs of a release are upgraded under load. One is rolled back and upgraded again, and after the activation one is
  * killed. They run groups and sharded services whose commands have idempotency keys, set timers, emit effects and send
- * commands. Since 0.4.0, they also write indexed rows, await answers and publish events. If the release has this
- * build's feature level, there is nothing to activate, and the other steps are the same.
+ * commands. Since 0.4.0, they also write indexed rows, await answers and publish events. Since 0.5.0, those entities
+ * have partitions and atomic commands, and their results are logged. If the release has this build's feature level,
+ * there is nothing to activate, and the other steps are the same.
  */
 @Tag("extended")
 @Tag("parallel")
@@ -91,7 +92,8 @@ final class ServicesUpgradeIT {
     }
 
     /** The test takes no snapshot, so each node restarts on a log with results of the other fold. */
-    @OnNewestRelease
+    @ParameterizedTest
+    @MethodSource(ReleasedData.WITH_TABLES)
     @Tag("slow")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void aChangedFoldIsRolledOutAndBackWithoutAVersion(Release release) throws Exception {
@@ -113,7 +115,7 @@ final class ServicesUpgradeIT {
         });
     }
 
-    /** The release's own entries are folded again until the snapshot that follows the activation. */
+    /** The entries of 0.4.0 are folded again until the snapshot that follows the activation of level 7. */
     private void awaitLoggedResults(JvmNode node) {
         awaitAllReplicas(node, "featureLevel=" + FeatureLevel.LATEST + ",");
         eventually()
@@ -156,6 +158,9 @@ final class ServicesUpgradeIT {
                 jobGroups += TableJobs.SHARDS;
                 placementGroups++;
             }
+            if (release.isAtLeast(Release.V0_5_0)) {
+                jvmOptions.add("-D" + TableJobs.ATOMIC + "=true");
+            }
             if (withEntities) {
                 jvmOptions.add("-D" + JobsNode.ENTITIES + "=true");
                 targets.addAll(List.of(EntityJobs.GROUP, EntityJobs.SERVICE));
@@ -167,6 +172,8 @@ final class ServicesUpgradeIT {
             cluster.run(() -> {
                 cluster.startAll(LONG);
                 nodes.forEach(this::serve);
+                // A new group refuses calls until it has activated the level.
+                awaitAllReplicas(nodes.get(0), "featureLevel=" + release.featureLevel() + ",");
                 var unused =
                         load.scheduleWithFixedDelay(this::startJob, 0, 25L * targets.size(), TimeUnit.MILLISECONDS);
                 deployments.accept(nodes);

@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
 
 /**
  * {@link Jobs} as a sharded service in which each step puts an indexed row and publishes an event. The step
- * {@code SENT} is the answer to a request to another kind. It uses only the API of 0.4.0.
+ * {@code SENT} is the answer to a request to another kind. It uses only the API of 0.4.0, unless {@link #ATOMIC} is
+ * set.
  */
 record TableJobs(GroupClient client, FeedConsumer<Jobs.Finish> consumer) implements JobsNode.Target {
     static final String SERVICE = "sharded-tables";
@@ -39,12 +40,20 @@ record TableJobs(GroupClient client, FeedConsumer<Jobs.Finish> consumer) impleme
     /** How the replies of that release begin. */
     static final String CHANGED_REPLY = "00000000-0000-0000-";
 
+    /**
+     * The system property that adds features of 0.5.0. Each worker then has a partition, and calls another entity in it
+     * for the step {@code START}. That entity is so large that its changes are logged as deltas.
+     */
+    static final String ATOMIC = "jobs.atomic";
+
+    private static final boolean IS_ATOMIC = Boolean.getBoolean(ATOMIC);
     private static final boolean IS_CHANGED = Boolean.getBoolean(CHANGED);
     private static final int WORKERS = 16;
     private static final Table<Jobs.Finish> DONE = Table.of("done", Jobs.Finish.class);
     private static final Index<Jobs.Finish, Jobs.Step> BY_STEP = DONE.index("step", Jobs.Finish::step);
 
-    record Worker() {}
+    /** Only a called entity has terms, which end with its last job. */
+    record Worker(String terms) {}
 
     record Permit(int requests) {}
 
@@ -91,11 +100,12 @@ record TableJobs(GroupClient client, FeedConsumer<Jobs.Finish> consumer) impleme
                 .on(
                         Approve.class,
                         (permit, approve, meta) -> Applied.of(new Permit(permit.requests + 1), permit.requests + 1));
-        return Entities.startingFrom(new Worker(), Jobs.Change.class, TableJobs::workerOf)
+        EntityBuilder<Worker> workers = Entities.startingFrom(new Worker(""), Jobs.Change.class, TableJobs::workerOf);
+        return (IS_ATOMIC ? workers.partitionedAt('/').calling(Jobs.Finish.class) : workers)
                 .table(DONE)
                 .index(BY_STEP)
                 .onRows(Jobs.Start.class, TableJobs::begin)
-                .onRows(Jobs.Finish.class, (worker, rows, finish, meta) -> note(Applied.of(worker), rows, finish, meta))
+                .onRows(Jobs.Finish.class, TableJobs::finish)
                 .onAnswer(
                         Approve.class,
                         (worker, rows, approve, answer, meta) -> Objects.equals(answer.reply(), 1)
@@ -112,10 +122,25 @@ record TableJobs(GroupClient client, FeedConsumer<Jobs.Finish> consumer) impleme
     /** The request waits behind the effect, so that some are pending at every restart. */
     private static Applied<Worker, UUID> begin(Worker worker, Rows rows, Jobs.Start start, Meta meta) {
         UUID reply = IS_CHANGED ? new UUID(0, meta.index()) : meta.id();
-        return note(Applied.of(worker, reply), rows, new Jobs.Finish(start.job(), Jobs.Step.START), meta)
-                .schedule("timer-" + meta.index(), Jobs.DELAY, new Jobs.Finish(start.job(), Jobs.Step.TIMER))
+        Jobs.Finish step = new Jobs.Finish(start.job(), Jobs.Step.START);
+        Applied<Worker, UUID> result = Applied.of(worker, reply);
+        if (IS_ATOMIC) {
+            rows.call(step);
+        } else {
+            result = note(result, rows, step, meta);
+        }
+        return result.schedule("timer-" + meta.index(), Jobs.DELAY, new Jobs.Finish(start.job(), Jobs.Step.TIMER))
                 .emit(start.key(), new Jobs.Work(start.job()))
                 .request(start.key(), new Approve(start.job()));
+    }
+
+    private static Applied<Worker, Void> finish(Worker worker, Rows rows, Jobs.Finish finish, Meta meta) {
+        Worker next = isCalled(finish) ? new Worker("terms ".repeat(1_000) + finish.job()) : worker;
+        return note(Applied.of(next), rows, finish, meta);
+    }
+
+    private static boolean isCalled(Jobs.Change change) {
+        return change instanceof Jobs.Finish finish && finish.step() == Jobs.Step.START;
     }
 
     private static <R> Applied<Worker, R> note(Applied<Worker, R> result, Rows rows, Jobs.Finish step, Meta meta) {
@@ -124,6 +149,7 @@ record TableJobs(GroupClient client, FeedConsumer<Jobs.Finish> consumer) impleme
     }
 
     private static String workerOf(Jobs.Change change) {
-        return "w" + (change instanceof Jobs.Finish finish ? finish.job() : ((Jobs.Start) change).job()) % WORKERS;
+        int job = change instanceof Jobs.Finish finish ? finish.job() : ((Jobs.Start) change).job();
+        return "w" + job % WORKERS + (isCalled(change) ? "/called" : "");
     }
 }
