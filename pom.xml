@@ -93,7 +93,7 @@
     <pcollections.version>5.0.0</pcollections.version>
     <pekko-persistence-jdbc.version>1.1.1</pekko-persistence-jdbc.version>
     <h2.version>2.5.252</h2.version>
-    <kafka.version>4.1.1</kafka.version>
+    <kafka.version>4.1.2</kafka.version>
     <postgresql.version>42.7.14</postgresql.version>
     <hikari.version>6.3.3</hikari.version>
     <nimbus.version>10.10</nimbus.version>
