@@ -35,14 +35,13 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
+import io.murmuration.testkit.sim.model.KitWarnings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,11 +59,6 @@ final class KitReplica<S> {
     private static final MachineSettings SETTINGS = MachineSettings.DEFAULT.withSessions(
             new Sessions.Bounds(1, Sessions.BYTES_MAX, Duration.ofMillis(Long.MAX_VALUE)));
     private static final DeliveryLimits NO_DELIVERIES = new DeliveryLimits(1, 1, 1, 1);
-
-    private static final int WARNINGS_MAX = 1_000;
-
-    /** Every step replays the earlier ones, so each warning is printed once in a JVM. */
-    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
     private Blueprint<S> blueprint;
     private final DryRunPort port = new DryRunPort();
@@ -225,6 +219,15 @@ final class KitReplica<S> {
         if (folded != null && !folded.result().actions().isEmpty()) {
             emitters.put(index, folded.command());
         }
+        // The kit's codec encodes everything, so a reply that is lost is too large.
+        if (outcome != null
+                && outcome.reply() instanceof Reply.Unencodable lost
+                && folded != null
+                && folded.result().reply() != null
+                && index != receivedIndex) {
+            KitWarnings.ofLargeReply(
+                    folded.command(), lost, blueprint.machine().options().entities());
+        }
         return outcome == null
                 ? new Result(folded, aborted, thrown.get(index))
                 : new Result(folded, outcome.reply(), thrown.get(outcome.index()));
@@ -311,9 +314,7 @@ final class KitReplica<S> {
 
         @Override
         public void warn(String sentence) {
-            if (WARNED.size() < WARNINGS_MAX && WARNED.add(sentence.split(" \\(", 2)[0])) {
-                System.err.println("WARNING from the test kit: " + sentence);
-            }
+            KitWarnings.print(sentence);
         }
 
         @Override

@@ -99,6 +99,11 @@ public record Change(
         return result.loss() == null ? null : result.loss().cause();
     }
 
+    /** Describes a reply that was just encoded, and exceeds the limit. Returns null for any other. */
+    public @Nullable String oversizedReply() {
+        return result.loss() == null && reply() instanceof Reply.Unencodable lost ? lost.why() : null;
+    }
+
     /** The decoded values of a change that was just evaluated. */
     public Decoded fold() {
         return Objects.requireNonNull(decoded);

@@ -96,6 +96,11 @@ public record LevelRules(int level, boolean standalone) {
         return level >= FeatureLevel.KEPT_WORK;
     }
 
+    /** Whether a leader that logs results refuses a caller's command whose reply is too large. */
+    public boolean boundsReplies() {
+        return level >= FeatureLevel.BOUNDED_REPLIES;
+    }
+
     FoldRules ofFolds() {
         return new FoldRules(foldsAt(FeatureLevel.CHECKED_REPLAY), true, foldsAt(FeatureLevel.KEPT_WORK));
     }

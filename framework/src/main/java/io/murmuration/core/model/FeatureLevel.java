@@ -39,8 +39,14 @@ public final class FeatureLevel {
      */
     public static final int KEPT_WORK = 7;
 
+    /**
+     * A machine of entities refuses a caller's command whose reply is too large to send. This level is not released, so
+     * its rules may still change.
+     */
+    public static final int BOUNDED_REPLIES = 8;
+
     /** The highest level that this build supports. */
-    public static final int LATEST = KEPT_WORK;
+    public static final int LATEST = BOUNDED_REPLIES;
 
     private FeatureLevel() {}
 }

@@ -11,6 +11,8 @@ final class ResultMutants {
     private static final String WRITER = "core/apply/result/ResultWriter.java";
     private static final String READER = "core/apply/result/ResultReader.java";
     private static final String MAILBOX = "sharding/shard/MailboxChange.java";
+    private static final String ADMISSION = "core/apply/leader/Admission.java";
+    private static final String REPLY_TEST = "io.murmuration.testkit.sim.node.ReplyLimitTest#";
     private static final String SCHEMA_TEST = "io.murmuration.testkit.sim.node.StoredSchemaTest#";
 
     private ResultMutants() {}
@@ -54,6 +56,16 @@ final class ResultMutants {
                         .patch(WRITER, "last.value()", "first.value()")
                         .withFaults(DICE + "LOSS")
                         .caughtBy("LOGGED_RESULT", "SAME_STATE"),
+                Mutant.of("command with a lost reply applied", SOURCE, "claimed jobs reach no worker")
+                        .patch(ADMISSION, "if (oversized == null", "if (oversized == null || oversized != null")
+                        .caughtByUnitTest(
+                                "io.murmuration.testkit.LargeRepliesTest#aSimulatedGroupRefusesEachSuchCommand"),
+                Mutant.of("any reply of the entity's type exempt", SOURCE, "the former contents are lost")
+                        .patch(ADMISSION, "return entity != null", "return entity != null || entity != null")
+                        .caughtByUnitTest(REPLY_TEST + "aCommandWhoseReplyWouldBeLostChangesNothing"),
+                Mutant.of("large reply refused at level 7", SOURCE, "the outcome depends on the leader's release")
+                        .patch(ADMISSION, "|| !state.rules().boundsReplies()", "")
+                        .caughtByUnitTest(REPLY_TEST + "aGroupAppliesSuchCommandsUntilItActivatesLevel8"),
                 Mutant.of("result lacks a cancellation", SOURCE, "a cancelled timer fires")
                         .patch(WRITER, "out.number(Operations.CANCEL).text(action.key());", "")
                         .withFaults(DICE + "LOSS")

@@ -133,6 +133,7 @@ final class FailureOutcomesTest {
             case UNREADABLE -> "timer t 0 > unreadable";
             case BAD_VALUE -> "undeclared";
             case TOO_LARGE -> "fill *132000";
+            case REPLY_TOO_LARGE -> "reply *132000";
             case INVALID_ROWS -> "put , ";
             case INVALID_KEY -> "send , ";
             case FOLD_THREW, FOLD_FAILED, UNHANDLED -> "throw";

@@ -6,6 +6,7 @@ import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Change;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ManagedState;
@@ -69,7 +70,11 @@ final class Admission {
     @Nullable
     Refusal check(PreparedEntry next, Change change) {
         boolean proposed = next.payload() instanceof Payload.Proposed;
-        Refusal refusal = proposed ? growth.checkCommand(state, next.keyed(), change) : checkResult(next, change);
+        // First, because a retry after a temporary refusal would only meet this one.
+        Refusal refusal = proposed ? checkReply(next, change) : checkResult(next, change);
+        if (refusal == null && proposed) {
+            refusal = growth.checkCommand(state, next.keyed(), change);
+        }
         // A timer that cannot be set aside would be lost.
         if (refusal == null && (next.timer() == null || state.rules().holdsTimers())) {
             refusal = checkSent(change);
@@ -101,6 +106,32 @@ final class Admission {
                     + Printable.of(String.valueOf(refused.getMessage()), REASON_CHARS_MAX)
                             .replaceFirst("\\.?$", ".");
         }
+    }
+
+    /** The command would take effect, and its caller would lose what the reply holds, such as claimed jobs. */
+    private @Nullable Refusal checkReply(PreparedEntry next, Change change) {
+        String oversized = change.oversizedReply();
+        if (oversized == null
+                || !state.rules().boundsReplies()
+                || !state.logsResults()
+                || repliesWithEntity(change)
+                || Origin.of(next, sent, blueprint.codec()) != Origin.CALLER) {
+            return null;
+        }
+        String why = "The command was not applied, because its caller would not get the reply. " + oversized;
+        String command = change.fold().command().getClass().getName();
+        return new Refusal(FailureCause.REPLY_TOO_LARGE, why, command, Refusals.ofSize(why), "");
+    }
+
+    /** Such a reply loses nothing, and a refusal would block every command of an entity that has grown. */
+    private static boolean repliesWithEntity(Change change) {
+        RowTable table = Objects.requireNonNull(change.fold().table());
+        // A fold stores its own entity last.
+        RowTable.Write last = table.writeAt(change.meta().index());
+        Object entity = last == null ? null : last.entity();
+        return entity != null
+                && table.isUnchanged(
+                        entity, Objects.requireNonNull(change.fold().result().reply()));
     }
 
     /** No caller would learn that the framework has rejected the command. */

@@ -37,6 +37,8 @@ public enum FailureCause {
     BAD_VALUE(FAILED, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
     /** What the fold reads, writes or publishes exceeds a limit in bytes. */
     TOO_LARGE(FAILED, SET_ASIDE, RETRIED, RETRIED, REFUSED, RETRIED),
+    /** The reply is too large for a message. That of a request is part of a sent command, and others have no reader. */
+    REPLY_TOO_LARGE(FAILED, EXEMPT, EXEMPT, EXEMPT, REFUSED, EXEMPT),
     /** The fold uses too many rows, or an invalid row key, range or indexed value. */
     INVALID_ROWS(FAILED, SET_ASIDE, RETRIED, RETRIED, REFUSED, RETRIED),
     /** The key of its entity, or of one that it sends a command to, is invalid. */

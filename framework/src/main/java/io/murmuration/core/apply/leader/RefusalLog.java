@@ -41,6 +41,9 @@ final class RefusalLog {
         if (refusal.cause() == FailureCause.SENT_TOO_LARGE) {
             return "refuses a command (it sends one that is too large)";
         }
+        if (refusal.cause() == FailureCause.REPLY_TOO_LARGE) {
+            return "refuses a command (its reply is too large) " + details;
+        }
         if (decision.outcome() == RefusalOutcome.SET_ASIDE) {
             return (decision.entry().timer() == null ? "sets an effect's result aside " : "sets a timer aside ")
                     + switch (refusal.cause()) {

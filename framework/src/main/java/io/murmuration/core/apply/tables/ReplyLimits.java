@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplyLimits {
     /** The maximum size of an encoded reply. Artery drops a message that exceeds its frame (256 KiB by default). */
-    static final int REPLY_BYTES_MAX = 131_072;
+    public static final int REPLY_BYTES_MAX = 131_072;
 
     /** The maximum length of a rejection's reason, in characters. A longer one is truncated. */
     public static final int REASON_CHARS_MAX = 4_096;

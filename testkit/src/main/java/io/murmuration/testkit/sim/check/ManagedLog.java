@@ -683,7 +683,9 @@ final class ManagedLog {
                 return true;
             }
         }
-        return keepsWork() && InvalidKeys.isRefusal(result);
+        return (keepsWork() && InvalidKeys.isRefusal(result))
+                || (featureLevel >= FeatureLevel.BOUNDED_REPLIES
+                        && group.codec().isOversized(result.reply()));
     }
 
     private static void require(boolean holds, Invariant invariant, Supplier<String> otherwise) {

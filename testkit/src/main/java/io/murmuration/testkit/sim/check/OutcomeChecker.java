@@ -353,7 +353,10 @@ final class OutcomeChecker {
                                 || wordings.getOrDefault(call.index, Set.of()).stream()
                                         .anyMatch(reason -> isReason(declined.reason(), reason)))
                         && Objects.equals(call.rejection, result.rejection())
-                : result.reason() == null && Objects.equals(call.answer, result.reply());
+                : result.reason() == null
+                        && (Objects.equals(call.answer, result.reply())
+                                || (call.answer instanceof Reply.Unencodable
+                                        && group.codec().isOversized(result.reply())));
         // A full table of keys or sessions drops replies, but keeps whether each was a rejection.
         Reply evicted = result.reason() == null ? Reply.Unencodable.EVICTED : EVICTED_REJECTION;
         if (!same && !((call.deduplicated || smallReplyCache) && evicted.equals(call.answer))) {

@@ -56,6 +56,11 @@ public record Redeployment(SimCodec shared, int release) implements Codec {
     }
 
     @Override
+    public Encoded encodeReply(Object reply, Object request) {
+        return shared.encodeReply(reply, request);
+    }
+
+    @Override
     public long contents(Encoded command) {
         return shared.contents(command);
     }

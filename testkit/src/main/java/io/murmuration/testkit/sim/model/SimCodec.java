@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.model;
 
 import io.murmuration.codec.GroupDigests;
 import io.murmuration.core.apply.leader.SentCommands;
+import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Codec.CodecException;
@@ -210,6 +211,26 @@ public final class SimCodec implements Codec {
             check(what, value, codec -> codec.encode(value));
         }
         return shared(value);
+    }
+
+    /** In a machine of entities, a command's reply that exceeds the limit does so here too. */
+    @Override
+    public Encoded encodeReply(Object reply, Object request) {
+        Encoded small = encode(reply);
+        boolean large = production != null
+                && request instanceof Command<?>
+                && KitWarnings.ofLargeReply(request, production.encode(reply), entities);
+        return large && entities
+                ? new Encoded(0, small.manifest(), Arrays.copyOf(small.bytes(), ReplyLimits.REPLY_BYTES_MAX + 1))
+                : small;
+    }
+
+    /** Whether {@link #encodeReply} makes a command's reply too large for its caller. */
+    public boolean isOversized(@Nullable Object reply) {
+        return entities
+                && reply != null
+                && production != null
+                && production.encode(reply).size() > ReplyLimits.REPLY_BYTES_MAX;
     }
 
     @Override

@@ -26,7 +26,7 @@ final class Calls {
         } else if (told instanceof Reply.Aborted aborted) {
             reason = aborted.why();
             status = aborted.cause() == Reply.Aborted.Cause.BACKLOG_FULL ? SimCall.Status.FAILED : status;
-        } else if (Reply.Unencodable.EVICTED.equals(told)) {
+        } else if (told instanceof Reply.Unencodable) {
             told = null;
         } else if (!answered) {
             reason = told == null ? "The run ended first." : told.toString();

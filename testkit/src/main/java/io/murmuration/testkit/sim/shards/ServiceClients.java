@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.shards;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
@@ -11,6 +12,7 @@ import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.availability.SteadyRun;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Invariant;
+import io.murmuration.testkit.sim.model.KitWarnings;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.profile.FaultProfile;
 import io.murmuration.testkit.sim.profile.SimRandom;
@@ -259,6 +261,16 @@ final class ServiceClients {
         }
     }
 
+    /** A traced shard does not know the sizes of the application's replies, so it refuses none. */
+    private void warnIfLarge(Request request, Encoded reply) {
+        if (request.asked != null) {
+            KitWarnings.ofLargeReply(
+                    request.asked.command(),
+                    reply,
+                    run.service().machine().options().entities());
+        }
+    }
+
     private void ended(Request request, @Nullable Answer answer, @Nullable Throwable failure) {
         if (!open.remove(request)) {
             return;
@@ -283,7 +295,7 @@ final class ServiceClients {
             }
             Object reply = answer.reply();
             if (reply != null && (request.asked != null || request.query != null)) {
-                simulation.checker().encodes(reply, codec -> codec.encode(reply));
+                simulation.checker().encodes(reply, codec -> warnIfLarge(request, codec.encode(reply)));
             }
         } else if (cause instanceof NotAppliedException.QueryFailed && request.mustNotFail.getAsBoolean()) {
             throw Invariant.TRUE_READ.violatedBy(request + " failed: " + cause.getMessage());
