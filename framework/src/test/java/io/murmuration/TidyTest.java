@@ -102,6 +102,19 @@ final class TidyTest {
                 .isEmpty();
     }
 
+    /** A factory with Jackson's defaults shares a table of names between its parsers. */
+    @Test
+    void createsEachJacksonFactoryInOnePlace() {
+        Pattern creation = Pattern.compile("new (Object|Json|CBOR)Mapper\\(\\)|(Json|CBOR)Mapper\\.builder\\(\\)"
+                + "|new (Json|CBOR)Factory|(Json|CBOR)Factory\\.builder|(Mapper|JsonFactory|CBORFactory)::new");
+
+        assertThat(TREE.java(MAIN).stream()
+                        .filter(file -> LIBRARIES.stream().anyMatch(TREE.name(file)::startsWith))
+                        .filter(file -> SourceTree.lines(file).stream().anyMatch(creation.asPredicate()))
+                        .map(file -> file.getFileName().toString()))
+                .containsExactly("Parsers.java");
+    }
+
     @Test
     void noTestSleeps() {
         assertThat(testSources.sleeps()).isEmpty();

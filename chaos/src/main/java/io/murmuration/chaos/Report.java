@@ -1,6 +1,7 @@
 package io.murmuration.chaos;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.testkit.history.Operation.Status;
 import java.io.IOException;
 import java.io.InputStream;
@@ -61,7 +62,7 @@ final class Report {
                         fault.action,
                         fault.applied()))
                 .toList();
-        return new ObjectMapper()
+        return new ObjectMapper(Parsers.json())
                 .writeValueAsString(new Data(Timeline.of(findings.calls), bands, findings.samples))
                 .replace("<", "\\u003c");
     }

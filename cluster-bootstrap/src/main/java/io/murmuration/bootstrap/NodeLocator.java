@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.actor.node.DiscoveredNodes;
 import io.murmuration.bootstrap.tls.NodeTls;
 import io.murmuration.bootstrap.tls.TlsSettings;
+import io.murmuration.codec.cbor.Parsers;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -49,7 +50,7 @@ import scala.jdk.javaapi.OptionConverters;
  */
 final class NodeLocator extends AbstractActorWithTimers {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLocator.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = new ObjectMapper(Parsers.json());
     private static final int TARGETS_MAX = 256;
     private static final int RESPONSE_BYTES_MAX = 4_096;
     /** Nodes start at different times, so a lookup that finds no other node is reported only if that persists. */

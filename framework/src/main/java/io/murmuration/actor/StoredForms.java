@@ -7,6 +7,7 @@ import io.murmuration.actor.format.MalformedException;
 import io.murmuration.actor.format.RecordSerializer;
 import io.murmuration.actor.format.SnapshotFormat;
 import io.murmuration.codec.GroupCodec;
+import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EntryId;
@@ -14,9 +15,11 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.machine.Command;
+import io.murmuration.pekko.PekkoInternals;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorSystem;
@@ -25,6 +28,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.jspecify.annotations.Nullable;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Decodes stored journal records, snapshot headers and commands without a running group, for tools that inspect a
@@ -58,6 +62,10 @@ public final class StoredForms {
     public static StoredForms of(ClassicActorSystemProvider system) {
         ActorSystem classic = system.classicSystem();
         Serialization serialization = SerializationExtension.get(classic);
+        CollectionConverters.asJava(serialization.serializerByIdentity()).values().stream()
+                .map(PekkoInternals::jacksonMapper)
+                .filter(Objects::nonNull)
+                .forEach(Parsers::stopSharingNames);
         return new StoredForms(
                 serialization,
                 CborSerializer.of(serialization),

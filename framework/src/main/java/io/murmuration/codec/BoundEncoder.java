@@ -1,8 +1,10 @@
 package io.murmuration.codec;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.actor.cbor.RoundTrip;
 import io.murmuration.codec.cbor.Difference;
 import io.murmuration.codec.cbor.InstanceFields;
+import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
@@ -17,6 +19,14 @@ import org.apache.pekko.serialization.Serializers;
  * or retain the array that it is given, as Pekko's does for {@code byte[]}, so arrays are copied in both directions.
  */
 record BoundEncoder(Serialization serialization, Serializer serializer, RoundTrip roundTrip) implements ValueEncoder {
+
+    /** Makes the decoding of a Jackson serializer independent of what it has decoded before. */
+    static void prepare(Serializer serializer) {
+        ObjectMapper mapper = PekkoInternals.jacksonMapper(serializer);
+        if (mapper != null) {
+            Parsers.stopSharingNames(mapper);
+        }
+    }
 
     static Object decode(Serialization serialization, Encoded encoded) {
         return serialization

@@ -116,6 +116,7 @@ public class GroupCodec implements Codec {
             if (serializer != null) {
                 bound.add(type.getRawClass());
                 serializers.add(serializer.identifier());
+                BoundEncoder.prepare(serializer);
             }
         }
         stateTypes = new StateTypes(cbor.mapper().getTypeFactory(), walked.classes());

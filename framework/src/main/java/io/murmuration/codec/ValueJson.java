@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
@@ -22,6 +20,7 @@ import io.murmuration.actor.cbor.CborMapping;
 import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.codec.cbor.JsonTags;
 import io.murmuration.codec.cbor.MergedEntries;
+import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.codec.cbor.WriteMode;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.Codec;
@@ -38,19 +37,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Converts a group's values to and from JSON with the same fields as their stored form. Thread-safe. */
 public final class ValueJson {
-    /** Values are as large as the application has made them. */
-    public static final JsonFactory FACTORY = JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxStringLength(Integer.MAX_VALUE)
-                    .maxNameLength(Integer.MAX_VALUE)
-                    .maxNumberLength(Integer.MAX_VALUE)
-                    // A document encloses its values.
-                    .maxNestingDepth(StreamReadConstraints.DEFAULT_MAX_DEPTH + 8)
-                    .build())
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-            .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
-            .build();
+    /** Refuses a name that occurs twice in an object. */
+    public static final JsonFactory FACTORY = Parsers.json().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
 
     private static final ObjectMapper TREES = new ObjectMapper(FACTORY);
 

@@ -20,7 +20,6 @@ import io.murmuration.machine.Keys;
 import io.murmuration.machine.internal.FeedAccess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -195,8 +194,7 @@ record DataRoutes(LocalNode node) {
                 .thenApply(json -> {
                     ObjectNode found;
                     try {
-                        // Jackson's parser of bytes refuses a map key with an unpaired surrogate.
-                        found = EXACT.readValue(new String(json, StandardCharsets.UTF_8));
+                        found = EXACT.readValue(json);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }

@@ -2,11 +2,13 @@ package io.murmuration.bootstrap.admin;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.murmuration.Membership;
+import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Keys;
 import java.time.Duration;
@@ -29,7 +31,8 @@ final class RequestBody {
     private static final long READ_MILLIS = 10_000;
     private static final String TIMEOUT = "timeoutMillis";
     private static final long TIMEOUT_MILLIS_MAX = Duration.ofDays(1).toMillis();
-    private static final ObjectMapper MAPPER = JsonMapper.builder()
+    private static final ObjectMapper MAPPER = JsonMapper.builder(
+                    Parsers.json(StreamReadConstraints.builder().build()))
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
             .build();

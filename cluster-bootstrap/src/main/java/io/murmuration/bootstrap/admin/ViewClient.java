@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.bootstrap.tls.NodeTls;
 import io.murmuration.bootstrap.tls.TlsSettings;
+import io.murmuration.codec.cbor.Parsers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -41,7 +42,7 @@ import scala.concurrent.duration.FiniteDuration;
  */
 final class ViewClient {
     private static final Logger LOG = LoggerFactory.getLogger(ViewClient.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = new ObjectMapper(Parsers.json());
     private static final int RESPONSE_BYTES_MAX = 256 * 1024;
     private static final int CONNECTIONS_MAX = 32;
     private static final int NODES_MAX = 1_024;

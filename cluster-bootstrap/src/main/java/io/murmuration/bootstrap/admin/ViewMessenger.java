@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.node.DiscoveredNodes;
+import io.murmuration.codec.cbor.Parsers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -33,7 +34,7 @@ final class ViewMessenger extends AbstractActorWithTimers {
     static final String NAME = "murmuration-views";
 
     private static final Logger LOG = LoggerFactory.getLogger(ViewMessenger.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = new ObjectMapper(Parsers.json());
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final int GREETING_TICKS_MAX = 64;
 

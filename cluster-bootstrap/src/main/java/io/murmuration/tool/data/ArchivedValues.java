@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.murmuration.actor.StoredForms;
 import io.murmuration.codec.ValueJson;
+import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.sharding.shard.Mail;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Shows the values in an archive as JSON: as the application has them, or else with their stored fields. */
 final class ArchivedValues {
-    private static final CBORMapper CBOR = new CBORMapper();
+    private static final CBORMapper CBOR = new CBORMapper(Parsers.cbor());
 
     private final @Nullable ValueJson application;
 

@@ -11,9 +11,7 @@ import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.Output;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.Map;
@@ -110,10 +108,7 @@ final class ExportWriter implements Item.Sink {
         }
         // A value may be a whole state, so it is not copied into the tree.
         byte[] start = ValueJson.bytesOf(line.put("type", value.type()));
-        // Jackson's parser of bytes refuses an unpaired surrogate in a name.
-        checksum.add(
-                line::path,
-                ValueJson.FACTORY.createParser(new InputStreamReader(new ByteArrayInputStream(value.json()), UTF_8)));
+        checksum.add(line::path, ValueJson.FACTORY.createParser(value.json()));
         out.write(start, 0, start.length - 1);
         out.write(",\"value\":".getBytes(UTF_8));
         out.write(value.json());

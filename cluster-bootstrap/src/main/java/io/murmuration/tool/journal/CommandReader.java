@@ -7,6 +7,7 @@ import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.actor.StoredForms;
+import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.request.OmittedCommand;
@@ -55,7 +56,7 @@ final class CommandReader implements AutoCloseable {
 
     private final ActorSystem system;
     private final StoredForms forms;
-    private final CBORMapper cbor = new CBORMapper();
+    private final CBORMapper cbor = new CBORMapper(Parsers.cbor());
 
     /**
      * A command prepared for display.
@@ -155,7 +156,8 @@ final class CommandReader implements AutoCloseable {
             return null;
         }
         try {
-            return new ObjectMapper().readTree(mapper.valueToTree(decoded).toString());
+            return new ObjectMapper(Parsers.json())
+                    .readTree(mapper.valueToTree(decoded).toString());
         } catch (JsonProcessingException | IllegalArgumentException e) {
             return null;
         }

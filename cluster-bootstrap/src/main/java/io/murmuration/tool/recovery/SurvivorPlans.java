@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.bootstrap.admin.json.AdminJson;
+import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.tool.cli.CommandException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ final class SurvivorPlans {
 
     private static Plan read(Path file) {
         try {
-            JsonNode tree = new ObjectMapper().readTree(file.toFile());
+            JsonNode tree = new ObjectMapper(Parsers.json()).readTree(file.toFile());
             if (!tree.has("replicas")) {
                 throw new IOException("it lists no replicas");
             }

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.murmuration.codec.cbor.AliasModule;
 import io.murmuration.codec.cbor.DataClassModule;
 import io.murmuration.codec.cbor.JsonScalars;
 import io.murmuration.codec.cbor.MigrationModule;
+import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.codec.cbor.ReleasedRecords;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.cbor.SealedTypesModule;
@@ -81,7 +81,7 @@ public class CborSerializer extends SerializerWithStringManifest {
         this.migrations = configuredMigrations;
         this.misconfigured = problem;
         this.plain = JacksonObjectMapperProvider.get(system)
-                .create(NAME, Optional.of(new CBORFactory()))
+                .create(NAME, Optional.of(Parsers.cbor()))
                 .registerModule(new SealedTypesModule(aliases))
                 .registerModule(new AliasModule(aliases))
                 .registerModule(new DataClassModule())

@@ -3,6 +3,7 @@ package io.murmuration.data.archive;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class StandIn implements Codec {
     private static final String MAILBOX = "mailbox";
-    private static final CBORFactory CBOR = new CBORFactory();
+    private static final CBORFactory CBOR = Parsers.cbor();
 
     private final Object initial;
     private final @Nullable Codec shards;

@@ -3,6 +3,7 @@ package io.murmuration.http.json;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
+import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.codec.cbor.SealedTypes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class FeedJson {
     private static final Logger LOG = LoggerFactory.getLogger(FeedJson.class);
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonFactory FACTORY = Parsers.json();
 
     /** Makes the shapes write NaN, the infinities and a null key as strings. */
     static final class Lenient extends JsonGeneratorDelegate {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
+import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.data.archive.Archive;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.sharding.ShardedGroup;
@@ -156,7 +157,7 @@ public record BackupManifest(UUID id, String service, int replicationFactor, Lis
             throw new IOException("This user may not read " + file + ".");
         }
         try (InputStream in = Files.newInputStream(file)) {
-            return parse(file, new ObjectMapper().readTree(in.readNBytes(BYTES_MAX)));
+            return parse(file, new ObjectMapper(Parsers.json()).readTree(in.readNBytes(BYTES_MAX)));
         } catch (JsonProcessingException | DateTimeParseException | IllegalArgumentException malformed) {
             throw invalid(file, "it is truncated or malformed");
         }

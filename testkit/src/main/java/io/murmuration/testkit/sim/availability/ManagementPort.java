@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.actor.gateway.GatewayReplica;
 import io.murmuration.actor.status.NodeReport;
 import io.murmuration.actor.status.ReadyRule;
+import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.SimNode;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.function.Supplier;
 
 /** Stands in for the management port of a running node. Its answers arrive while the engine runs. */
 public record ManagementPort(SimEngine engine, Deployment deployment, int host) {
-    private static final JsonMapper JSON = new JsonMapper();
+    private static final JsonMapper JSON = new JsonMapper(Parsers.json());
 
     /** Polls {@code /ready}. */
     public CompletableFuture<Boolean> ready() {
