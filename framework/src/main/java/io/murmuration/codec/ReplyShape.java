@@ -53,15 +53,21 @@ final class ReplyShape {
     /** A custom serializer may print a number, and JDKs print this one differently from 19 on. */
     private static final String PRINTED_FLOATS = "floats as text are like " + Double.valueOf("2e23") + "\n";
 
+    /** Earlier releases can fail to verify a reply with many keys. They hash it as lost, also in their snapshots. */
+    private static final String MAP_KEYS = "maps may have any keys\n";
+
     private final CborSerializer cbor;
     private final ObjectMapper mapper;
     private final TypeFactory factory;
     private final GroupTypes types;
     private final NavigableMap<String, String> lines = new TreeMap<>();
-    private final Set<String> floatNotes = new TreeSet<>();
+    private final Set<String> notes = new TreeSet<>();
 
     ReplyShape(CborSerializer cbor, GroupTypes types) {
         this(cbor, types, types.replies());
+        if (types.replies().stream().anyMatch(ReachableClasses::includeMaps)) {
+            notes.add(MAP_KEYS);
+        }
     }
 
     /** Describes other types of the group in the same way. */
@@ -90,13 +96,13 @@ final class ReplyShape {
                 stored.put(cbor.aliases().storedIn(name), cbor.aliases().storedIn(what)));
         stored.forEach(
                 (name, what) -> words.append(name).append(": ").append(what).append('\n'));
-        floatNotes.forEach(words::append);
+        notes.forEach(words::append);
         return words.toString();
     }
 
     private void noteFloats(JavaType type, String note) {
         if (ReachableClasses.includeFloats(type)) {
-            floatNotes.add(note);
+            notes.add(note);
         }
     }
 

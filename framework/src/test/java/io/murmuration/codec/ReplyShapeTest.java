@@ -225,6 +225,17 @@ class ReplyShapeTest {
                 .doesNotContain("First$Ask");
     }
 
+    record Seats(Map<String, Integer> prices) {}
+
+    record AskSeats() implements Command<List<Seats>> {}
+
+    /** Otherwise a replica whose snapshot has the hash of a reply that 0.5.0 has lost would stop as diverged. */
+    @Test
+    void onlyRepliesWithMapsAreNotComparedWithThoseOfReleasesThatSharedNames() {
+        assertThat(textOf(AskSeats.class)).contains("maps may have any keys");
+        assertThat(textOf(First.AskAmount.class)).doesNotContain("maps");
+    }
+
     @Test
     void matchesTheShapeThatTheGroupsCodecReports() {
         assertThat(GroupCodec.forGroup(system, group(First.Ask.class)).replyShape())

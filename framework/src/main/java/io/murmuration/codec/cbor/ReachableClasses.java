@@ -2,6 +2,7 @@ package io.murmuration.codec.cbor;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.lang.reflect.AnnotatedElement;
@@ -35,6 +36,12 @@ public final class ReachableClasses {
     public static boolean includeFloats(JavaType type) {
         Set<Class<?>> floats = Set.of(float.class, double.class, Float.class, Double.class);
         return walk(type).visited.stream().map(JavaType::getRawClass).anyMatch(floats::contains);
+    }
+
+    /** Whether a value of the type may contain a map, including the objects of a JSON tree. */
+    public static boolean includeMaps(JavaType type) {
+        return walk(type).visited.stream()
+                .anyMatch(each -> each.isMapLikeType() || each.isTypeOrSubTypeOf(JsonNode.class));
     }
 
     private static ReachableClasses walk(JavaType type) {
