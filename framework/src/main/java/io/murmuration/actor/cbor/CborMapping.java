@@ -176,13 +176,15 @@ public final class CborMapping {
 
     public Object read(byte[] bytes) throws IOException {
         Object value = plainReader != null ? plainReader.read(bytes) : null;
-        return value != null ? value : read(reader, () -> reader.createParser(bytes));
+        return value != null ? value : LargeStack.ifNeeded(() -> read(reader, () -> reader.createParser(bytes)));
     }
 
     public Object read(Supplier<InputStream> bytes, @Nullable LargeContainers large) throws IOException {
-        return read(
-                large == null ? reader : reader.withAttribute(LargeContainers.class, large),
-                () -> reader.createParser(bytes.get()));
+        Source source = () -> reader.createParser(bytes.get());
+        // A verification consumes its containers, and its failure loses nothing.
+        return large == null
+                ? LargeStack.ifNeeded(() -> read(reader, source))
+                : read(reader.withAttribute(LargeContainers.class, large), source);
     }
 
     private Object read(ObjectReader with, Source source) throws IOException {

@@ -17,11 +17,16 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
@@ -29,7 +34,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Decoding depends only on the bytes: not on the keys of a map, on earlier values, or on the node. */
-class CodecMapKeysTest {
+class CodecDecodingTest {
     private static final long SEED = Long.getLong("seed", 20_270_104);
     private static final int KEYS = 3_000;
 
@@ -39,8 +44,8 @@ class CodecMapKeysTest {
             pekko.serialization.jackson.jackson-cbor.read { max-document-length = -1, max-token-count = -1 }
             pekko.serialization.jackson.jackson-json.read { max-document-length = -1, max-token-count = -1 }
             pekko.actor.serialization-bindings {
-              "io.murmuration.codec.CodecMapKeysTest$InPekkoCbor" = jackson-cbor
-              "io.murmuration.codec.CodecMapKeysTest$InPekkoJson" = jackson-json
+              "io.murmuration.codec.CodecDecodingTest$InPekkoCbor" = jackson-cbor
+              "io.murmuration.codec.CodecDecodingTest$InPekkoJson" = jackson-json
             }
             """;
 
@@ -54,6 +59,13 @@ class CodecMapKeysTest {
     public record InPekkoJson(TreeMap<String, Integer> byKey) implements Command<Long> {}
 
     record Large(Map<String, BigInteger> numbers, String text, List<Large> parts) implements Command<Long> {}
+
+    record Chain(Optional<Chain> next) implements Command<Long> {
+        long length() {
+            return Stream.iterate(this, Objects::nonNull, link -> link.next().orElse(null))
+                    .count();
+        }
+    }
 
     @BeforeAll
     static void start() {
@@ -152,6 +164,29 @@ class CodecMapKeysTest {
                     .isEqualTo(value);
             assertThat(cbor.readTree(stored.bytes()).get("byKey")).hasSize(KEYS);
         }
+    }
+
+    @Test
+    void aDeepValueDecodesWhateverStackIsLeft() throws Exception {
+        Chain empty = new Chain(Optional.empty());
+        Chain deep = Stream.iterate(empty, next -> new Chain(Optional.of(next)))
+                .skip(990)
+                .findFirst()
+                .orElseThrow();
+        Codec codec = codec(reader, empty, Chain.class);
+        Encoded command = onStack(64 << 20, () -> codec.encode(deep));
+        EncodedState state = onStack(64 << 20, () -> codec.encodeState(deep, Long.MAX_VALUE));
+
+        assertThat(((Chain) onStack(160 << 10, () -> codec.decode(command))).length())
+                .isEqualTo(991);
+        assertThat(((Chain) onStack(160 << 10, () -> codec.decodeState(state))).length())
+                .isEqualTo(991);
+    }
+
+    private static <T> T onStack(long bytes, Callable<T> work) throws Exception {
+        FutureTask<T> task = new FutureTask<>(work);
+        new Thread(null, task, "stack", bytes).start();
+        return task.get();
     }
 
     @Test
