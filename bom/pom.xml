@@ -14,7 +14,7 @@
   <artifactId>murmuration-bom</artifactId>
   <packaging>pom</packaging>
   <name>Murmuration: bill of materials</name>
-  <description>Versions of Murmuration's artifacts, and of the Pekko, Scala and Jackson libraries that they are tested with.</description>
+  <description>Versions of Murmuration's artifacts, and of the Pekko, Scala, Jackson and RocksDB libraries that they are tested with.</description>
 
   <dependencyManagement>
     <dependencies>
@@ -89,6 +89,12 @@
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
         <version>${lz4.version}</version>
+      </dependency>
+      <!-- Libraries such as Kafka Streams bring an older one, which cannot read what this one has written. -->
+      <dependency>
+        <groupId>org.rocksdb</groupId>
+        <artifactId>rocksdbjni</artifactId>
+        <version>${rocksdb.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.pekko</groupId>

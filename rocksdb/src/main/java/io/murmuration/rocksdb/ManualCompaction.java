@@ -127,7 +127,11 @@ final class ManualCompaction {
 
     /** The manifest has the first and last key of each former file. Without room to grow, a flush replaces it. */
     private synchronized void replaceManifest() throws RocksDBException {
-        db.setDBOptions(manifestLimit(1, 0));
+        try {
+            db.setDBOptions(manifestLimit(1, 0));
+        } catch (RocksDBException e) {
+            throw RocksLibrary.purgeFailure(e);
+        }
         try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
                 FlushOptions waiting = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
             db.delete(unlogged, UNUSED_KEY);

@@ -15,7 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -285,14 +284,15 @@ final class RocksDatabase implements TableEngine.Database {
     @Override
     public void checkpoint(Path directory) {
         // Otherwise the flush may wait for a compaction that never finds room.
-        try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
-                Checkpoint checkpoint = Checkpoint.create(db)) {
+        try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
             levels.adjust(db, volume.marginBytes());
             db.flush(waiting);
-            checkpoint.createCheckpoint(directory.toString());
+            CheckpointFiles.create(db, directory);
             intact.accept(true);
         } catch (RocksDBException e) {
             throw writeFailure(e);
+        } catch (IOException e) {
+            throw TableFailed.disk(e.toString(), e);
         }
     }
 
@@ -314,8 +314,8 @@ final class RocksDatabase implements TableEngine.Database {
         if (!hasReplaced(checkpoint)) {
             return;
         }
-        try (Checkpoint later = Checkpoint.create(db)) {
-            later.createCheckpoint(scratch.toString());
+        try {
+            CheckpointFiles.create(db, scratch);
         } catch (RocksDBException e) {
             throw failure(e);
         }

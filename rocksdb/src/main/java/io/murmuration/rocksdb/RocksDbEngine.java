@@ -6,10 +6,8 @@ import io.murmuration.rocksdb.RocksDatabase.Compactions;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -81,6 +79,7 @@ public final class RocksDbEngine implements TableEngine {
      * Loads the native library.
      *
      * @param memoryBytes the size of the cache
+     * @throws IllegalArgumentException if that fails, or its version is too old
      */
     public RocksDbEngine(long memoryBytes) {
         this(memoryBytes, OpenFiles.ofProcess(), SLOW_STEP_NANOS);
@@ -95,7 +94,7 @@ public final class RocksDbEngine implements TableEngine {
         this.volumes = volumes;
         this.files = files;
         this.slowStepNanos = slowStepNanos;
-        RocksDB.loadLibrary();
+        RocksLibrary.load();
         // A write buffer is charged in pieces of 256 KiB, one of which would fill a part of a small cache.
         int partBits = memoryBytes < 64 * MIB ? 0 : 3;
         cache = new LRUCache(memoryBytes, partBits, false, INDEX_SHARE);
@@ -110,8 +109,9 @@ public final class RocksDbEngine implements TableEngine {
     }
 
     private Options options() {
+        BlockBasedTableConfig format = new BlockBasedTableConfig();
         Options options = new Options()
-                .setTableFormatConfig(new BlockBasedTableConfig()
+                .setTableFormatConfig(format.setFormatVersion(Math.min(format.formatVersion(), RocksLibrary.FORMAT_MAX))
                         .setBlockCache(cache)
                         .setFilterPolicy(filter)
                         .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash)
@@ -155,8 +155,14 @@ public final class RocksDbEngine implements TableEngine {
     }
 
     @Override
+    public void requireReadable(Path checkpoint) {
+        RocksLibrary.requireReadable(checkpoint);
+    }
+
+    @Override
     public Database openCopy(Path checkpoint, Path directory, boolean writable) throws IOException {
-        Set<String> names = copy(checkpoint, directory);
+        requireReadable(checkpoint);
+        Set<String> names = CheckpointFiles.unpack(checkpoint, directory);
 
         // RocksDB reports these as I/O errors, which a restart would meet again.
         if (!names.contains("CURRENT") || !names.contains(currentManifest(directory))) {
@@ -210,23 +216,6 @@ public final class RocksDbEngine implements TableEngine {
             veto.close();
             throw e;
         }
-    }
-
-    /** RocksDB never modifies a table file, so those are linked. */
-    private static Set<String> copy(Path checkpoint, Path directory) throws IOException {
-        Set<String> names = new HashSet<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(checkpoint)) {
-            for (Path file : files) {
-                String name = file.getFileName().toString();
-                names.add(name);
-                if (name.endsWith(".sst")) {
-                    Files.createLink(directory.resolve(name), file);
-                } else {
-                    Files.copy(file, directory.resolve(name));
-                }
-            }
-        }
-        return names;
     }
 
     private static String currentManifest(Path directory) throws IOException {

@@ -86,6 +86,18 @@ final class ArtifactsIT {
         assertThat(deployed("bom", ".pom")).content().doesNotContain("<parent>", "junit", "${");
     }
 
+    @Test
+    void theBomKeepsRocksDbBesideALibraryThatBringsAnOlderOne() throws Exception {
+        project.writePom(
+                Project.dependency("org.apache.kafka", "kafka-streams", Project.version("4.1.1"))
+                        + Project.dependency("io.murmuration", "murmuration-rocksdb", ""),
+                Project.importing("io.murmuration", "murmuration-bom", Project.VERSION));
+
+        assertThat(thirdParty(project.classPath()))
+                .filteredOn(name -> name.startsWith("rocksdbjni"))
+                .containsExactly("rocksdbjni-" + Project.property("rocksdb.version") + ".jar");
+    }
+
     /** Micrometer 1.13 is the version of Spring Boot 3.3, and the oldest with this Prometheus registry. */
     @Test
     void worksBesideTheApplicationsOwnPekkoJacksonDependencyAndOldestMicrometer() throws Exception {

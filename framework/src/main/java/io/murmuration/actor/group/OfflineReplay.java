@@ -9,6 +9,7 @@ import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.replica.NodeMemoryBudget;
+import io.murmuration.actor.replica.NodeTables;
 import io.murmuration.actor.replica.ReplicaContext;
 import io.murmuration.actor.replica.SnapshotCoder;
 import io.murmuration.actor.replica.SnapshotsActor;
@@ -16,6 +17,7 @@ import io.murmuration.actor.replica.StoreActor;
 import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.actor.transport.RemoteSender;
+import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.ResultTracker;
@@ -88,6 +90,9 @@ final class OfflineReplay {
      */
     static @Nullable Checks run(ActorSystem<?> system, Group<?> group, Codec codec) {
         OfflineReplay replay = new OfflineReplay(system, group, codec);
+        if (Blueprint.hasTable(group.machine().options())) {
+            NodeTables.of(system).requireUsable(group.name(), replay.settings);
+        }
         ActorRef<GroupMessage> reader = system.systemActorOf(
                 Behaviors.setup(replay::readJournal), "replay-" + UUID.randomUUID(), Props.empty());
         try {

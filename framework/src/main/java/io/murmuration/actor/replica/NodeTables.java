@@ -15,7 +15,11 @@ import io.murmuration.persistence.MurmurationStorage;
 import io.murmuration.persistence.directory.TableFolder;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +109,10 @@ public final class NodeTables implements Extension {
         return system.registerExtension(Id.INSTANCE);
     }
 
-    /** Throws {@link IllegalArgumentException} if a group of entities cannot keep its table where it is configured. */
+    /**
+     * Throws {@link IllegalArgumentException} if a group of entities cannot keep its table where it is configured, or
+     * the engine on the class path cannot read the stored one. It changes no file.
+     */
     public void requireUsable(String group, GroupSettings settings) {
         String problem = "The group \"" + group + "\" cannot be started: " + STORAGE + " = disk needs ";
         if (changes != null && !isEmbedded(settings)) {
@@ -118,6 +125,33 @@ public final class NodeTables implements Extension {
             throw new IllegalArgumentException(
                     problem + "the module io.murmuration:murmuration-rocksdb. Add it to the class path.");
         }
+        // A node with heap storage needs the engine only for the checkpoints that it has yet to convert.
+        for (Path checkpoint : hasDirectory(settings) ? checkpointsOf(group) : List.<Path>of()) {
+            TableEngine present = engine();
+            if (present != null) {
+                present.requireReadable(checkpoint);
+            }
+        }
+    }
+
+    /** Includes those of its shards, because a service is checked under its own name before they start. */
+    private List<Path> checkpointsOf(String group) {
+        Path own = directoryOf(group);
+        List<Path> checkpoints = new ArrayList<>();
+        try (DirectoryStream<Path> shards =
+                Files.newDirectoryStream(own.resolveSibling(""), group + "-[0-9]*-of-[0-9]*")) {
+            checkpoints.addAll(TableDirectory.checkpointsIn(own));
+            for (Path shard : shards) {
+                checkpoints.addAll(TableDirectory.checkpointsIn(shard));
+            }
+        } catch (IOException | DirectoryIteratorException unreadable) {
+            // The node has no tables, or the replica reports the fault when it opens them.
+        }
+        return checkpoints;
+    }
+
+    private Path directoryOf(String group) {
+        return TableFolder.of(Path.of(config.getString("murmuration.data-dir")), group);
     }
 
     static boolean isEmbedded(GroupSettings settings) {
@@ -164,7 +198,7 @@ public final class NodeTables implements Extension {
     }
 
     private TableDirectory next(String group) {
-        Path path = TableFolder.of(Path.of(config.getString("murmuration.data-dir")), group);
+        Path path = directoryOf(group);
         synchronized (directories) {
             TableDirectory next = new TableDirectory(path, this::engine, directories.get(group));
             directories.put(group, next);
@@ -195,9 +229,13 @@ public final class NodeTables implements Extension {
                 return null;
             } catch (ReflectiveOperationException | LinkageError e) {
                 Throwable cause = e instanceof InvocationTargetException ? Objects.requireNonNull(e.getCause()) : e;
+                if (cause instanceof IllegalArgumentException explained) {
+                    throw explained;
+                }
                 throw new IllegalArgumentException(
-                        "RocksDB cannot be started (" + cause + "). It unpacks its native library into"
-                                + " java.io.tmpdir, or ROCKSDB_SHAREDLIB_DIR, which must allow executable files.",
+                        "RocksDB cannot be started (" + cause + "). The class path needs org.rocksdb:rocksdbjni in the"
+                                + " version that murmuration-rocksdb declares. Import murmuration-bom, and do not"
+                                + " exclude that library.",
                         cause);
             }
         }

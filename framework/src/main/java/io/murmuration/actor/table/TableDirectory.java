@@ -69,6 +69,13 @@ public final class TableDirectory implements TableFiles {
         }
     }
 
+    /** Lists the checkpoints in a group's directory, which need not exist. */
+    public static List<Path> checkpointsIn(Path directory) throws IOException {
+        return list(directory).stream()
+                .filter(entry -> entry.toString().endsWith(CHECKPOINT))
+                .toList();
+    }
+
     private static boolean isSource(String name) {
         return name.endsWith(CHECKPOINT) || name.endsWith(TableEnvelope.FILE_SUFFIX);
     }

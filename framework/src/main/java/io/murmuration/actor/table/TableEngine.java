@@ -6,14 +6,15 @@ import java.nio.file.Path;
 
 /**
  * The storage engine of all tables on a node, which share its memory. An implementation has a public constructor that
- * takes the size of that memory as a {@code long}. Failures are {@link TableFailed}. Thread-safe.
+ * takes the size of that memory as a {@code long}, and throws an {@link IllegalArgumentException} with the remedy if
+ * the engine cannot run. Other failures are {@link TableFailed}. Thread-safe.
  */
 public interface TableEngine extends AutoCloseable {
     /** One directory of the engine. It is closed only after its cursors, and while none of its methods runs. */
     interface Database extends RowStore {
         /**
          * Makes all writes so far durable in a new directory, which later writes leave unchanged. It shares unchanged
-         * data with this database, so its cost depends on the writes since the last one.
+         * data with this database if the file system allows, so its cost depends on the writes since the last one.
          */
         void checkpoint(Path directory);
 
@@ -82,7 +83,13 @@ public interface TableEngine extends AutoCloseable {
     /** Creates an empty database in an empty directory. */
     Database create(Path directory);
 
-    /** Opens a copy of a checkpoint in an empty directory. The two share their data, and are deleted independently. */
+    /**
+     * Throws an {@link IllegalArgumentException} with the remedy if this version of the engine is too old for a
+     * checkpoint. It only reads, and does not look for corruption.
+     */
+    void requireReadable(Path checkpoint);
+
+    /** Opens a copy of a checkpoint in an empty directory. The two may share data, but are deleted independently. */
     Database openCopy(Path checkpoint, Path directory, boolean writable) throws IOException;
 
     /** It does not block, and may be called after {@link #close}. */

@@ -5,7 +5,6 @@ import io.murmuration.Group;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.machine.Entities;
-import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -17,17 +16,24 @@ public final class EntitiesProgram {
 
     private EntitiesProgram() {}
 
+    static Group<Entities<Long>> group() {
+        return Group.of(
+                "sums",
+                Entities.startingFrom(0L, Sum.Add.class, add -> "sum")
+                        .fold(Sum.Add.class, (sum, add) -> sum + add.amount())
+                        .build());
+    }
+
     public static void main(String[] ports) {
         ActorSystem<Void> system = ActorSystem.create(
                 Behaviors.empty(),
                 "shop",
-                ConfigFactory.parseString("murmuration { members = [n1], entities.storage = disk }")
+                ConfigFactory.systemProperties()
+                        .withFallback(
+                                ConfigFactory.parseString("murmuration { members = [n1], entities.storage = disk }"))
                         .withFallback(EmbeddedProgram.onLoopback(1, ports)));
         try {
-            StateMachine<Entities<Long>> machine = Entities.startingFrom(0L, Sum.Add.class, add -> "sum")
-                    .fold(Sum.Add.class, (sum, add) -> sum + add.amount())
-                    .build();
-            Replica<Entities<Long>> sums = Murmuration.get(system).start(Group.of("sums", machine));
+            Replica<Entities<Long>> sums = Murmuration.get(system).start(group());
             long sum = sums.ask(new Sum.Add(4), TIMEOUT)
                     .thenCompose(first -> sums.admin().snapshot(TIMEOUT))
                     .thenCompose(index -> sums.ask(new Sum.Add(8), TIMEOUT))

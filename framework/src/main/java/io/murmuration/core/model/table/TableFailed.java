@@ -43,6 +43,11 @@ public final class TableFailed extends RuntimeException {
                 cause);
     }
 
+    /** The engine's version lacks an operation. As after a refusal of the disk, the last snapshot is intact. */
+    public static TableFailed unsupported(String explanation, Throwable cause) {
+        return new TableFailed(Kind.DISK, explanation, cause);
+    }
+
     public static TableFailed unreadable(TableFailed corruption) {
         return new TableFailed(Kind.UNREADABLE, String.valueOf(corruption.getMessage()), corruption);
     }
