@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -113,6 +114,17 @@ public final class StorageMonitor {
     public long highestSequenceNr(String persistenceId) {
         Opened storage = opened;
         return storage == null ? 0 : storage.journal().storedSequenceNr(persistenceId);
+    }
+
+    /**
+     * {@return the persistence ids that have ever had an event, in no particular order}
+     *
+     * @param prefix how they begin
+     * @since 0.6.0
+     */
+    public List<String> persistenceIds(String prefix) {
+        Opened storage = opened;
+        return storage == null ? List.of() : storage.journal().persistenceIds(prefix);
     }
 
     private static long bytesIn(Path folder) throws IOException {

@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.murmuration.Group;
 import io.murmuration.Murmuration;
-import io.murmuration.actor.group.RestoredNamesake;
+import io.murmuration.actor.group.StoredNamesake;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.bootstrap.NodeStartException;
 import io.murmuration.bootstrap.tls.NodeTls;
@@ -78,9 +78,9 @@ public final class MurmurationAutoConfiguration {
             if (node.system().settings().config().getBoolean("murmuration.bootstrap.storage")) {
                 List<String> names = Stream.concat(
                                 groups.stream().map(Group::name),
-                                services.stream().map(service -> service.name() + RestoredNamesake.PLACEMENT))
+                                services.stream().map(service -> service.name() + StoredNamesake.PLACEMENT))
                         .toList();
-                RestoredNamesake.among(node.system(), names).ifPresent(why -> {
+                StoredNamesake.restoredAmong(node.system(), names).ifPresent(why -> {
                     throw new NodeStartException("The node cannot start: " + why, new IllegalStateException(why));
                 });
             }

@@ -2,6 +2,7 @@ package io.murmuration.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
@@ -174,6 +175,30 @@ final class StarterTest {
         assertThatThrownBy(() -> run(Namesake.class).close())
                 .isInstanceOf(NodeStartException.class)
                 .hasMessageContainingAll("restored group counter", "--shards");
+        try (ConfigurableApplicationContext context = run(BothNamesakes.class)) {
+            assertThat(context.getBean(ShardedService.class).ready()).succeedsWithin(WAIT);
+        }
+    }
+
+    @Test
+    void createsAServiceBesideAStoredGroupOnlyIfItRunsThatToo() {
+        try (ConfigurableApplicationContext context = run(OneGroup.class)) {
+            assertThat(context.getBean(Replica.class).ready()).succeedsWithin(WAIT);
+        }
+
+        try (ConfigurableApplicationContext context = run(Namesake.class)) {
+            Murmuration node =
+                    Murmuration.get(context.getBean(MurmurationNode.class).system());
+            await().atMost(WAIT)
+                    .untilAsserted(() -> assertThat(node.replica("counter-placement"))
+                            .map(placement -> placement
+                                    .status()
+                                    .toCompletableFuture()
+                                    .join()
+                                    .problem())
+                            .get(STRING)
+                            .contains("holds the group counter", "--shards"));
+        }
         try (ConfigurableApplicationContext context = run(BothNamesakes.class)) {
             assertThat(context.getBean(ShardedService.class).ready()).succeedsWithin(WAIT);
         }

@@ -122,7 +122,7 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
 
     /** A member with a suitable release must keep running, because the rollback of the others needs its vote. */
     private boolean endsTheWait(String failure) {
-        if (this instanceof GatewayReplica<?> && failure.contains(Refusals.RESTORED_NAMESAKE)) {
+        if (this instanceof GatewayReplica<?> && failure.contains(Refusals.NAMESAKE)) {
             return true;
         }
         return RefusalCause.of(failure) == RefusalCause.INCOMPATIBLE_RELEASE

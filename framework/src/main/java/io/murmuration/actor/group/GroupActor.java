@@ -48,7 +48,7 @@ public final class GroupActor implements ReplicaLifecycle.Host {
     private final ReplicaLifecycle.Settings settings;
     private final ReplicaLifecycle lifecycle;
     private final ReplayMismatches mismatches;
-    private final @Nullable RestoredNamesake namesake;
+    private final @Nullable StoredNamesake namesake;
     private @Nullable ReplicaActors actors;
     private @Nullable ActorRef<Void> eraser;
     private boolean ended;
@@ -58,10 +58,11 @@ public final class GroupActor implements ReplicaLifecycle.Host {
         this.deletion = deletion;
         this.namesake = mode.create() || mode.placed()
                 ? null
-                : new RestoredNamesake(
+                : new StoredNamesake(
                         context.actor().getSystem(),
                         context.settings(),
-                        context.group().name());
+                        context.group().name(),
+                        mode.contacts() != null);
         GroupSettings given = context.settings();
         this.settings = new ReplicaLifecycle.Settings(
                 given.node(),

@@ -66,7 +66,7 @@ import org.slf4j.Logger;
 final class ReplicaActors implements ReplicaLifecycle.Actors {
     private final GroupContext context;
     private final ReplicaLifecycle lifecycle;
-    private final @Nullable RestoredNamesake namesake;
+    private final @Nullable StoredNamesake namesake;
     private final ActorRef<StoreMessage> store;
     private final List<ActorRef<?>> living = new ArrayList<>();
     private @Nullable ReplicaContext replica;
@@ -80,7 +80,7 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
     private String unreadableTable = "";
 
     /** Starts the store, which reads the journal. */
-    ReplicaActors(GroupContext context, ReplicaLifecycle lifecycle, @Nullable RestoredNamesake namesake) {
+    ReplicaActors(GroupContext context, ReplicaLifecycle lifecycle, @Nullable StoredNamesake namesake) {
         this.context = context;
         this.lifecycle = lifecycle;
         this.namesake = namesake;

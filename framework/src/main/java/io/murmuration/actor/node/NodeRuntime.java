@@ -25,6 +25,7 @@ import io.murmuration.actor.group.ClientActor;
 import io.murmuration.actor.group.GroupActor;
 import io.murmuration.actor.group.ReplicaProbe;
 import io.murmuration.actor.group.ReplicaRemoval;
+import io.murmuration.actor.group.StartedGroups;
 import io.murmuration.actor.metrics.CallObservers;
 import io.murmuration.actor.metrics.GroupProbe;
 import io.murmuration.actor.metrics.NodeMetrics;
@@ -265,6 +266,7 @@ public final class NodeRuntime {
     private <S> Replica<S> start(
             Group<S> group, GroupSettings settings, Codec codec, StartMode mode, Map<String, Replica<?>> running) {
         requireSettings(group, settings);
+        StartedGroups.of(system).add(group.name());
         DeletionProgress deletion = new DeletionProgress();
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         // Runs on the GroupActor's thread, so that the stop cannot hit a later start of the same name.
@@ -382,6 +384,7 @@ public final class NodeRuntime {
             Codec codec,
             Collection<Class<?>> commands,
             Function<OutboundRoutes, ClientActor.Search> search) {
+        StartedGroups.of(system).add(group);
         CompletableFuture<GatewayHandle> gateway = new CompletableFuture<>();
         actor.tell(new NodeActor.StartGroup(
                 group,

@@ -73,7 +73,17 @@ public final class StoreActor {
     }
 
     public static String persistenceId(String group, String node) {
-        return "murmuration|" + group + "|" + node;
+        return persistenceIdPrefix(group) + "|" + node;
+    }
+
+    /** How the persistence ids of all groups begin whose names begin with this text. */
+    public static String persistenceIdPrefix(String groupPrefix) {
+        return "murmuration|" + groupPrefix;
+    }
+
+    /** The group of a persistence id that has such a prefix. */
+    public static String groupOf(String persistenceId) {
+        return persistenceId.split("\\|", -1)[1];
     }
 
     private Writer started() {

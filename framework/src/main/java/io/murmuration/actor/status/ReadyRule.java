@@ -4,6 +4,7 @@ import io.murmuration.ReplicaRole;
 import io.murmuration.Status;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.internal.RefusalCause;
+import io.murmuration.machine.internal.Refusals;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -75,13 +76,19 @@ public final class ReadyRule {
         return replica.verdict() == Verdict.SERVES && replica.check().voters().size() > 1;
     }
 
-    /** A rolling deployment that adds a service must reach all initial members before the service can start. */
+    /**
+     * A rolling deployment that adds a service must reach all initial members before the service can start. One that
+     * replaces a group with it must stop while that group still has a quorum.
+     */
     private static boolean awaitsOtherNodes(Service service, List<Judged> replicas) {
-        return service.awaitsCreation()
-                || replicas.stream()
-                        .map(replica -> replica.check().status())
-                        .anyMatch(status -> service.isPlacement(status.group())
-                                && status.replicaRole() == ReplicaRole.BOOTSTRAPPING);
+        List<Status> placement = replicas.stream()
+                .map(replica -> replica.check().status())
+                .filter(status -> service.isPlacement(status.group()))
+                .toList();
+        return placement.stream()
+                        .noneMatch(status -> String.valueOf(status.problem()).contains(Refusals.NAMESAKE))
+                && (service.awaitsCreation()
+                        || placement.stream().anyMatch(status -> status.replicaRole() == ReplicaRole.BOOTSTRAPPING));
     }
 
     /** {@return the verdict on a replica, given the node's services at the time of its check} */

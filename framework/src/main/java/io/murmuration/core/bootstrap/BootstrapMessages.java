@@ -32,7 +32,7 @@ final class BootstrapMessages {
                 : "The group cannot be bootstrapped until every initial member has reported that it is empty;"
                         + " still missing: " + String.join(", ", missing)
                         + ". Start them, or correct murmuration.members and murmuration.addresses (or discovery), which"
-                        + " must be the same on all nodes.";
+                        + " must be the same on all nodes. If one is running, its log may give another reason.";
     }
 
     static String creating(List<String> missing) {

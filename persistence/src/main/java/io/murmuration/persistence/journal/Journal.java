@@ -231,6 +231,11 @@ public final class Journal implements AutoCloseable {
         return stream == null ? 0 : stream.highest();
     }
 
+    /** The persistence ids that begin with a prefix, without waiting for the writes in flight. */
+    public List<String> persistenceIds(String prefix) {
+        return index.persistenceIds(prefix);
+    }
+
     /** Passes at most {@code max} live events of a range to the sink, on a thread of the executor. */
     public CompletionStage<Void> replay(
             String persistenceId, long from, long to, long max, EventSink sink, Executor executor) {

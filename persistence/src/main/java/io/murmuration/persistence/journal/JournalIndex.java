@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The journal's in-memory index: its segments, and its persistence ids with the locations of their records.
  *
- * <p>Any thread may look up a stream by persistence id. Everything else is confined to the recovering thread, and
- * afterwards to the writer thread.
+ * <p>Any thread may look up a stream by persistence id, or list those ids. Everything else is confined to the
+ * recovering thread, and afterwards to the writer thread.
  */
 public final class JournalIndex {
 
@@ -30,6 +30,10 @@ public final class JournalIndex {
     @Nullable
     public StreamIndex stream(String persistenceId) {
         return byName.get(persistenceId);
+    }
+
+    List<String> persistenceIds(String prefix) {
+        return byName.keySet().stream().filter(id -> id.startsWith(prefix)).toList();
     }
 
     @Nullable

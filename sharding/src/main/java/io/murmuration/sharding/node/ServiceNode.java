@@ -117,8 +117,10 @@ public final class ServiceNode {
         return rounds.then(resume(), started -> round()).handle((pause, failed) -> {
             failure = failed == null ? null : Failures.message(failed);
             failures = failed == null ? 0 : failures + 1;
-            if (String.valueOf(failure).contains(Refusals.RESTORED_NAMESAKE)) {
-                waiting.forEach(wait -> wait.completeExceptionally(new IllegalStateException(failure)));
+            String whole =
+                    failed == null ? "" : String.valueOf(Failures.cause(failed).getMessage());
+            if (whole.contains(Refusals.NAMESAKE)) {
+                waiting.forEach(wait -> wait.completeExceptionally(new IllegalStateException(whole)));
             }
             if (failures == WARN_AT_FAILURE && !context.shuttingDown().getAsBoolean() && !rounds.isStopped()) {
                 context.log()
@@ -327,6 +329,13 @@ public final class ServiceNode {
         waits.add(wait);
         var unused = wait.whenComplete((done, failed) -> waits.remove(wait));
         return wait.whenCompleteAsync((done, failed) -> {}, scheduler); // A callback must not block the agent.
+    }
+
+    /** {@return a caller's request, which fails with the reason if this node refuses to create the service} */
+    public <R> CompletionStage<R> explained(CompletionStage<R> request) {
+        return group.copy().header().revision() > 0
+                ? request
+                : CreationRefusal.explain(request, group.slot(PlacementMap.PLACEMENT)::replica);
     }
 
     /** {@return a stage that completes with the reason if this node's definition does not match the service} */

@@ -214,10 +214,10 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
         try {
             // The slot may send it after this call has returned, and the caller has reused its parts.
             Command<R> encoded = encoder.encode(key, command);
-            return askShard(
+            return node.explained(askShard(
                     shard,
                     asked instanceof FromCaller<R> called ? new FromCaller<>(called.caller(), encoded) : encoded,
-                    timeout);
+                    timeout));
         } catch (NotAppliedException unencodable) {
             return CompletableFuture.failedFuture(unencodable);
         }
@@ -243,7 +243,7 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
     private <R> CompletionStage<R> routeQuery(Query<R> query, Duration timeout) {
         requireValid(query, timeout);
         if (pages.takes(query)) {
-            return pages.query(query, timeout);
+            return node.explained(pages.query(query, timeout));
         }
         int shard;
         try {
@@ -251,7 +251,7 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
         } catch (RuntimeException noKey) {
             return unroutable(query, noKey);
         }
-        return slots.get(shard).call(timeout, (client, left) -> client.query(query, left));
+        return node.explained(slots.get(shard).call(timeout, (client, left) -> client.query(query, left)));
     }
 
     @Override
@@ -313,7 +313,7 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
     private <R> CompletionStage<ShardReplies<R>> queryEachShard(Query<R> query, Duration timeout) {
         requireValid(query, timeout);
         List<CompletableFuture<R>> replies = slots.stream()
-                .map(slot -> slot.call(timeout, (client, left) -> client.query(query, left))
+                .map(slot -> node.<R>explained(slot.call(timeout, (client, left) -> client.query(query, left)))
                         .toCompletableFuture())
                 .toList();
         CompletableFuture<ShardReplies<R>> all = new CompletableFuture<>();

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * Refuses a data directory of the other kind of bank, or of another number of shards, without writing to it. A node
- * would otherwise start an empty bank next to the stored one.
+ * would otherwise start and then not serve, with a remedy that does not name the options of this example.
  */
 public final class StoredShards {
     /** The persistence id of a replica of the unsharded bank, of a shard, or of the placement group. */
