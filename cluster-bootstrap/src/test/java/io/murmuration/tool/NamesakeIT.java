@@ -80,12 +80,12 @@ final class NamesakeIT {
     }
 
     private static void assertRefused(GroupClient empty, String remedy) {
-        for (var call : List.of(empty.ask(new Deposit("ann", 0)), empty.ready())) {
-            assertThat(call)
-                    .failsWithin(LONG)
-                    .withThrowableThat()
-                    .withMessageContainingAll(HELD, remedy, "choose another name", "removeReplica");
-        }
+        String[] parts = {HELD, remedy, "choose another name", "removeReplica"};
+        assertThat(empty.ready()).failsWithin(LONG).withThrowableThat().withMessageContainingAll(parts);
+        assertThat(empty.ask(new Deposit("ann", 0)))
+                .failsWithin(LONG)
+                .withThrowableThat()
+                .withMessageContainingAll(parts);
     }
 
     @ParameterizedTest
