@@ -99,7 +99,10 @@ final class ServicesUpgradeIT {
     void aChangedFoldIsRolledOutAndBackWithoutAVersion(Release release) throws Exception {
         underLoad(release, false, nodes -> {
             nodes.forEach(node -> replace(node, JvmNode::terminate, null));
-            nodes.forEach(this::awaitLoggedResults);
+            nodes.forEach(node -> awaitAllReplicas(node, "featureLevel=" + FeatureLevel.LATEST + ","));
+            if (release.featureLevel() < FeatureLevel.KEPT_WORK) {
+                nodes.forEach(this::awaitLoggedResults);
+            }
             JvmNode n1 = nodes.get(0);
             List<JvmNode> others = nodes.subList(1, nodes.size());
             String changed = "-D" + TableJobs.CHANGED + "=true";
@@ -117,7 +120,6 @@ final class ServicesUpgradeIT {
 
     /** The entries of 0.4.0 are folded again until the snapshot that follows the activation of level 7. */
     private void awaitLoggedResults(JvmNode node) {
-        awaitAllReplicas(node, "featureLevel=" + FeatureLevel.LATEST + ",");
         eventually()
                 .untilAsserted(() -> assertThat(onEachReplica(node, "status"))
                         .filteredOn(status -> status.contains(TableJobs.SERVICE) && !status.contains("-placement"))
