@@ -3,7 +3,6 @@ package io.murmuration.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.murmuration.testkit.jvm.FreePorts;
 import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNode;
 import java.time.Duration;
@@ -28,19 +27,7 @@ final class ClientIT {
 
     private final JvmCluster cluster = JvmCluster.create();
     private final TallyNodes nodes = new TallyNodes(cluster, TallyNodes.LINKS);
-    private final JvmNode web = cluster.node(
-            "web",
-            ClientMain.class,
-            "--node",
-            "web",
-            "--members",
-            "n1,n2,n3",
-            "--addresses",
-            nodes.addresses() + ",web=127.0.0.1:" + FreePorts.take(1).get(0),
-            "--data-dir",
-            cluster.folder("web").toString(),
-            "-Dmurmuration.bootstrap.storage=off",
-            "-Dmurmuration.bootstrap.management=off");
+    private final JvmNode web = nodes.addClient();
 
     @AfterAll
     void close() {

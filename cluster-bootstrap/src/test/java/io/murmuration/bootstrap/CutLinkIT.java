@@ -4,7 +4,6 @@ import static io.murmuration.bootstrap.TallyNodes.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.murmuration.testkit.jvm.FreePorts;
 import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNetwork;
 import io.murmuration.testkit.jvm.JvmNode;
@@ -23,19 +22,7 @@ final class CutLinkIT {
         try (JvmCluster cluster = JvmCluster.create()) {
             JvmNetwork network = cluster.network();
             TallyNodes nodes = new TallyNodes(cluster, TallyNodes.LINKS, "-D" + ClientReaper.TIMEOUT + "=10s");
-            JvmNode web = cluster.node(
-                    "web",
-                    ClientMain.class,
-                    "--node",
-                    "web",
-                    "--members",
-                    "n1,n2,n3",
-                    "--addresses",
-                    nodes.addresses() + ",web=127.0.0.1:" + FreePorts.take(1).get(0),
-                    "--data-dir",
-                    cluster.folder("web").toString(),
-                    "-Dmurmuration.bootstrap.storage=off",
-                    "-Dmurmuration.bootstrap.management=off");
+            JvmNode web = nodes.addClient();
             cluster.run(() -> {
                 nodes.start();
                 web.begin();

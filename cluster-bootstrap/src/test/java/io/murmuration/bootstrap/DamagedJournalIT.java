@@ -10,7 +10,6 @@ import io.murmuration.Murmuration;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
 import io.murmuration.Status;
-import io.murmuration.testkit.jvm.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,17 +84,9 @@ class DamagedJournalIT {
     }
 
     private Config config() {
-        return NodeConfig.load(
-                "--node",
-                "n1",
-                "--members",
-                "n1",
-                "--addresses",
-                "n1=127.0.0.1:" + FreePorts.take(1).get(0),
-                "--data-dir",
-                folder.resolve("n1").toString(),
-                "-Dpekko.cluster.seed-nodes=[]",
-                "-Dmurmuration.bootstrap.management=off");
+        return NodeOptions.singleNode(folder.resolve("n1"))
+                .with("-Dpekko.cluster.seed-nodes=[]")
+                .load();
     }
 
     /** Starts the node, counts to ten and stops it. */

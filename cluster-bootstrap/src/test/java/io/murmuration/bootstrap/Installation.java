@@ -72,37 +72,25 @@ final class Installation implements AutoCloseable {
     }
 
     Murmuration boot(String node, Config application, String... options) {
-        List<String> all = new ArrayList<>(List.of(
-                "--node",
-                node,
-                "--members",
-                "n1,n2,n3",
-                "--addresses",
-                "n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d".formatted(ports.toArray()),
-                "--data-dir",
-                directory(node).toString(),
-                "-Dmurmuration.election-timeout=300ms",
-                "-Dpekko.cluster.seed-nodes=[]",
-                "-Dpekko.remote.artery.advanced.shutdown-flush-timeout=50ms",
-                "-Dmurmuration.bootstrap.management=off"));
-        all.addAll(List.of(options));
+        NodeOptions all = new NodeOptions(node, "n1,n2,n3", directory(node))
+                .addresses(ports)
+                .withoutManagement()
+                .with("-Dmurmuration.election-timeout=300ms", "-Dpekko.cluster.seed-nodes=[]")
+                .with("-Dpekko.remote.artery.advanced.shutdown-flush-timeout=50ms")
+                .with(options);
         if (adminPorts.containsKey(node)) {
-            all.addAll(List.of(
+            all.with(
                     "-Dmurmuration.bootstrap.management=on",
                     "-Dmurmuration.admin.token=" + TOKEN,
                     "-Dpekko.management.http.hostname=127.0.0.1",
-                    "-Dpekko.management.http.port=" + adminPorts.get(node)));
-            withAdminApi.put(
-                    node, MurmurationNode.start(application.withFallback(NodeConfig.load(all.toArray(String[]::new)))));
+                    "-Dpekko.management.http.port=" + adminPorts.get(node));
+            withAdminApi.put(node, MurmurationNode.start(application.withFallback(all.load())));
             systems.put(node, withAdminApi.get(node).system());
             return on(node);
         }
         systems.put(
                 node,
-                ActorSystem.create(
-                        Behaviors.empty(),
-                        MurmurationNode.SYSTEM,
-                        application.withFallback(NodeConfig.load(all.toArray(String[]::new)))));
+                ActorSystem.create(Behaviors.empty(), MurmurationNode.SYSTEM, application.withFallback(all.load())));
         return on(node);
     }
 

@@ -57,21 +57,13 @@ final class LocalNodes implements AutoCloseable {
 
     /** Starts n1 or n2. Only n1 serves Pekko Management. */
     MurmurationNode start(String name, String members, String... options) {
-        List<String> all = new ArrayList<>(List.of(
-                "--node",
-                name,
-                "--members",
-                members,
-                "--addresses",
-                "n1=127.0.0.1:" + ports.get(0) + ",n2=127.0.0.1:" + ports.get(1),
-                "--data-dir",
-                folder.resolve(name).toString(),
-                "-Dmurmuration.bootstrap.management=" + (name.equals("n1") ? "on" : "off"),
-                "-Dpekko.management.http.hostname=127.0.0.1",
-                "-Dpekko.management.http.port=" + managementPort()));
-        all.addAll(QUICK);
-        all.addAll(List.of(options));
-        MurmurationNode node = MurmurationNode.start(NodeConfig.load(all.toArray(String[]::new)));
+        MurmurationNode node = new NodeOptions(name, members, folder.resolve(name))
+                .addresses(ports.subList(0, 2))
+                .with("-Dmurmuration.bootstrap.management=" + (name.equals("n1") ? "on" : "off"))
+                .with("-Dpekko.management.http.hostname=127.0.0.1", "-Dpekko.management.http.port=" + managementPort())
+                .with(QUICK)
+                .with(options)
+                .start();
         stops.add(node::stop);
         return node;
     }

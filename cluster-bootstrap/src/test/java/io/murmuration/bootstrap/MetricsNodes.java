@@ -16,15 +16,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.awaitility.Awaitility;
@@ -61,22 +58,13 @@ final class MetricsNodes implements AutoCloseable {
     }
 
     Murmuration start(int n, String members, String... options) {
-        List<String> all = new ArrayList<>(List.of(
-                "--node",
-                "n" + n,
-                "--members",
-                members,
-                "--addresses",
-                IntStream.rangeClosed(1, 4)
-                        .mapToObj(each -> "n" + each + "=127.0.0.1:" + ports.get(each - 1))
-                        .collect(Collectors.joining(",")),
-                "--data-dir",
-                folder.resolve("n" + n).toString(),
-                "-Dpekko.management.http.hostname=127.0.0.1",
-                "-Dpekko.management.http.port=" + managementPort(n)));
-        all.addAll(LocalNodes.QUICK);
-        all.addAll(List.of(options));
-        running.put(n, MurmurationNode.start(NodeConfig.load(all.toArray(String[]::new))));
+        MurmurationNode node = new NodeOptions("n" + n, members, folder.resolve("n" + n))
+                .addresses(ports.subList(0, 4))
+                .with("-Dpekko.management.http.hostname=127.0.0.1", "-Dpekko.management.http.port=" + managementPort(n))
+                .with(LocalNodes.QUICK)
+                .with(options)
+                .start();
+        running.put(n, node);
         previous.remove(n);
         return Murmuration.get(system(n));
     }

@@ -9,7 +9,6 @@ import io.murmuration.Replica;
 import io.murmuration.testkit.jvm.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -122,20 +121,14 @@ final class PekkoClusterIT {
     }
 
     private Config config(int number, String name, String... more) {
-        List<String> options = new ArrayList<>(List.of(
-                "--node",
-                name,
-                "--members",
-                "n1,n2,n3",
-                "--data-dir",
-                folder.resolve(name).toString(),
-                "-Dmurmuration.bootstrap.management=off",
-                "-D" + ClientReaper.TIMEOUT + "=5s",
-                "-Dpekko.remote.artery.canonical.hostname=127.0.0.1",
-                "-Dpekko.remote.artery.canonical.port=" + ports.get(number),
-                "-Dpekko.cluster.seed-nodes=[\"" + address(1) + "\",\"" + address(2) + "\"]"));
-        options.addAll(List.of(more));
-        return NodeConfig.load(options.toArray(String[]::new));
+        return new NodeOptions(name, "n1,n2,n3", folder.resolve(name))
+                .withoutManagement()
+                .with("-D" + ClientReaper.TIMEOUT + "=5s")
+                .with("-Dpekko.remote.artery.canonical.hostname=127.0.0.1")
+                .with("-Dpekko.remote.artery.canonical.port=" + ports.get(number))
+                .with("-Dpekko.cluster.seed-nodes=[\"" + address(1) + "\",\"" + address(2) + "\"]")
+                .with(more)
+                .load();
     }
 
     private Address address(int number) {

@@ -11,7 +11,6 @@ import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.sharding.Sharding;
-import io.murmuration.testkit.jvm.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -74,17 +73,9 @@ final class ReadyCheckTest {
     }
 
     private MurmurationNode start(String storage) {
-        return MurmurationNode.start(NodeConfig.load(
-                "--node",
-                "n1",
-                "--members",
-                "n1",
-                "--addresses",
-                "n1=127.0.0.1:" + FreePorts.take(1).get(0),
-                "--data-dir",
-                folder.resolve("n1").toString(),
-                "-Dmurmuration.bootstrap.management=off",
-                "-Dmurmuration.bootstrap.storage=" + storage));
+        return NodeOptions.singleNode(folder.resolve("n1"))
+                .with("-Dmurmuration.bootstrap.storage=" + storage)
+                .start();
     }
 
     private static boolean ready(MurmurationNode node) throws Exception {

@@ -50,20 +50,12 @@ class ReplicaRestartIT {
 
     private List<Replica<Long>> start(Path folder) {
         List<Integer> ports = FreePorts.take(3);
-        String addresses =
-                "n1=127.0.0.1:" + ports.get(0) + ",n2=127.0.0.1:" + ports.get(1) + ",n3=127.0.0.1:" + ports.get(2);
         List<Replica<Long>> replicas = new ArrayList<>();
         for (String name : List.of("n1", "n2", "n3")) {
-            MurmurationNode node = MurmurationNode.start(NodeConfig.load(
-                    "--node",
-                    name,
-                    "--members",
-                    "n1,n2,n3",
-                    "--addresses",
-                    addresses,
-                    "--data-dir",
-                    folder.resolve(name).toString(),
-                    "-Dmurmuration.bootstrap.management=off"));
+            MurmurationNode node = new NodeOptions(name, "n1,n2,n3", folder.resolve(name))
+                    .addresses(ports)
+                    .withoutManagement()
+                    .start();
             nodes.add(node);
             replicas.add(node.start(Group.of("restarted", machine())));
         }

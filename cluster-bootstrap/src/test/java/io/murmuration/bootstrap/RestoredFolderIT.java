@@ -80,20 +80,13 @@ final class RestoredFolderIT {
     }
 
     private void start(String name) {
-        MurmurationNode node = MurmurationNode.start(NodeConfig.load(
-                "--node",
-                name,
-                "--members",
-                String.join(",", NAMES),
-                "--addresses",
-                "n1=127.0.0.1:" + ports.get(0) + ",n2=127.0.0.1:" + ports.get(1) + ",n3=127.0.0.1:" + ports.get(2),
-                "--data-dir",
-                folder.resolve(name).toString(),
+        MurmurationNode node = new NodeOptions(name, String.join(",", NAMES), folder.resolve(name))
+                .addresses(ports)
+                .withoutManagement()
                 // A new leader would not know what the follower had acknowledged.
-                "-Dmurmuration.election-timeout=3s",
-                "-Dpekko.cluster.seed-nodes=[]",
-                "-Dpekko.remote.artery.advanced.shutdown-flush-timeout=50ms",
-                "-Dmurmuration.bootstrap.management=off"));
+                .with("-Dmurmuration.election-timeout=3s")
+                .with("-Dpekko.cluster.seed-nodes=[]", "-Dpekko.remote.artery.advanced.shutdown-flush-timeout=50ms")
+                .start();
         nodes.put(name, node);
         node.start(Group.of("tally", Tally.machine()));
     }

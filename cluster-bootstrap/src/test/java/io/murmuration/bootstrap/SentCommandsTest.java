@@ -22,7 +22,6 @@ import io.murmuration.machine.Query;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.StateMachineTestKit;
-import io.murmuration.testkit.jvm.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -88,18 +87,9 @@ final class SentCommandsTest {
 
     @BeforeAll
     static void startNode(@TempDir Path directory) {
-        node = MurmurationNode.start(NodeConfig.load(
-                "--node",
-                "n1",
-                "--members",
-                "n1",
-                "--addresses",
-                "n1=127.0.0.1:" + FreePorts.take(1).get(0),
-                "--data-dir",
-                directory.toString(),
-                "-Dmurmuration.election-timeout=100ms",
-                "-Dmurmuration.ask-timeout=40s",
-                "-Dmurmuration.bootstrap.management=off"));
+        node = NodeOptions.singleNode(directory)
+                .with("-Dmurmuration.election-timeout=100ms", "-Dmurmuration.ask-timeout=40s")
+                .start();
     }
 
     @AfterAll

@@ -101,17 +101,11 @@ final class ShardedPagesIT {
     static void start(@TempDir Path directory) {
         List<Integer> ports = FreePorts.take(2);
         for (String name : List.of("n1", "n2")) {
-            NODES.add(MurmurationNode.start(NodeConfig.load(
-                    "--node",
-                    name,
-                    "--members",
-                    "n1",
-                    "--addresses",
-                    "n1=127.0.0.1:" + ports.get(0) + ",n2=127.0.0.1:" + ports.get(1),
-                    "--data-dir",
-                    directory.resolve(name).toString(),
-                    "-Dmurmuration.ask-timeout=40s",
-                    "-Dmurmuration.bootstrap.management=off")));
+            NODES.add(new NodeOptions(name, "n1", directory.resolve(name))
+                    .addresses(ports)
+                    .withoutManagement()
+                    .with("-Dmurmuration.ask-timeout=40s")
+                    .start());
         }
         group = NODES.get(0).start(Group.of("unsharded", MACHINE));
         host = NODES.get(0).start(SERVICE);

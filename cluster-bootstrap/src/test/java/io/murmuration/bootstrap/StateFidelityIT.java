@@ -14,10 +14,8 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.testkit.jvm.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -59,21 +57,11 @@ final class StateFidelityIT {
 
     private void restartNode(String... settings) {
         stop();
-        List<String> options = new ArrayList<>(List.of(
-                "--node",
-                "n1",
-                "--members",
-                "n1",
-                "--addresses",
-                "n1=127.0.0.1:" + FreePorts.take(1).get(0),
-                "--data-dir",
-                data.toString(),
-                "-Dmurmuration.bootstrap.management=off",
-                "-Dmurmuration.ask-timeout=1m",
-                "-Dmurmuration.election-timeout=100ms"));
-        options.addAll(LocalNodes.QUICK);
-        options.addAll(List.of(settings));
-        node = MurmurationNode.start(NodeConfig.load(options.toArray(String[]::new)));
+        node = NodeOptions.singleNode(data)
+                .with("-Dmurmuration.ask-timeout=1m", "-Dmurmuration.election-timeout=100ms")
+                .with(LocalNodes.QUICK)
+                .with(settings)
+                .start();
     }
 
     private <S> Replica<S> restart(Group<S> group) {

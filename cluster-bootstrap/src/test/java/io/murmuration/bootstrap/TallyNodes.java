@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Child JVMs that replicate one {@link Tally}. There are three by default. */
 final class TallyNodes {
@@ -25,6 +23,8 @@ final class TallyNodes {
     private static final int TERMINATED = 143;
 
     private final List<JvmNode> nodes = new ArrayList<>();
+    private final JvmCluster cluster;
+    private final String initialMembers;
     private final String addresses;
 
     TallyNodes(JvmCluster cluster, String... more) {
@@ -38,24 +38,26 @@ final class TallyNodes {
 
     /** Uses the given nodes, n1 to n9, some of which bootstrap the group. */
     TallyNodes(JvmCluster cluster, Class<?> main, int count, String initialMembers, String... more) {
-        List<Integer> ports = FreePorts.take(count);
-        addresses = IntStream.rangeClosed(1, count)
-                .mapToObj(i -> "n" + i + "=127.0.0.1:" + ports.get(i - 1))
-                .collect(Collectors.joining(","));
+        this.cluster = cluster;
+        this.initialMembers = initialMembers;
+        addresses = NodeOptions.addressList(FreePorts.take(count));
         for (int i = 1; i <= count; i++) {
-            List<String> options = new ArrayList<>(List.of(
-                    "--node",
-                    "n" + i,
-                    "--members",
-                    initialMembers,
-                    "--addresses",
-                    addresses,
-                    "--data-dir",
-                    cluster.folder("n" + i).toString(),
-                    "-Dmurmuration.bootstrap.management=off"));
-            options.addAll(List.of(more));
-            nodes.add(cluster.node("n" + i, main, options.toArray(String[]::new)));
+            nodes.add(cluster.node(
+                    "n" + i, main, options("n" + i, addresses).with(more).toArray()));
         }
+    }
+
+    /** Adds the node "web", which runs {@link ClientMain} without storage. The caller starts it. */
+    JvmNode addClient(String... more) {
+        String known = addresses + ",web=127.0.0.1:" + FreePorts.take(1).get(0);
+        NodeOptions options = options("web", known).with("-Dmurmuration.bootstrap.storage=off");
+        return cluster.node("web", ClientMain.class, options.with(more).toArray());
+    }
+
+    private NodeOptions options(String name, String knownAddresses) {
+        return new NodeOptions(name, initialMembers, cluster.folder(name))
+                .with("--addresses", knownAddresses)
+                .withoutManagement();
     }
 
     /** Starts the stopped nodes concurrently and waits for all of them. */
@@ -73,11 +75,6 @@ final class TallyNodes {
     /** Waits until a node has opened a link in its current run. */
     static void awaitLink(JvmNode node) {
         await().atMost(LONG).until(() -> node.printed().contains("Opened a TCP link"));
-    }
-
-    /** The nodes' addresses, in the format of the option. */
-    String addresses() {
-        return addresses;
     }
 
     JvmNode get(int number) {

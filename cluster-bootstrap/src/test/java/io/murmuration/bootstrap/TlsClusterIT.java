@@ -21,7 +21,6 @@ import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -237,21 +236,13 @@ final class TlsClusterIT {
     }
 
     private void start(int number, List<String> tls) {
-        List<String> options = new ArrayList<>(List.of(
-                "--node",
-                "n" + number,
-                "--members",
-                "n1,n2,n3",
-                "--addresses",
-                "n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d".formatted(ports.get(0), ports.get(1), ports.get(2)),
-                "--data-dir",
-                directory.resolve("data-" + number).toString(),
-                "-Dmurmuration.links.enabled=on",
-                "-Dmurmuration.tls.reload-interval=100ms",
-                "-Dpekko.management.http.port=" + managementPort(number)));
-        options.addAll(LocalNodes.QUICK);
-        options.addAll(tls);
-        MurmurationNode node = MurmurationNode.start(NodeConfig.load(options.toArray(String[]::new)));
+        MurmurationNode node = new NodeOptions("n" + number, "n1,n2,n3", directory.resolve("data-" + number))
+                .addresses(ports.subList(0, 3))
+                .with("-Dmurmuration.links.enabled=on", "-Dmurmuration.tls.reload-interval=100ms")
+                .with("-Dpekko.management.http.port=" + managementPort(number))
+                .with(LocalNodes.QUICK)
+                .with(tls)
+                .start();
         nodes.put(number, node);
         replicas.put(number, node.start(Group.of("tally", Tally.machine())));
     }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Group;
 import io.murmuration.bootstrap.MurmurationNode;
-import io.murmuration.bootstrap.NodeConfig;
+import io.murmuration.bootstrap.NodeOptions;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
@@ -56,24 +56,15 @@ final class AdminNodes implements AutoCloseable {
     }
 
     MurmurationNode start(String name, String... options) {
-        List<String> all = new ArrayList<>(List.of(
-                "--node",
-                name,
-                "--members",
-                members,
-                "--addresses",
-                "n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d,n4=127.0.0.1:%d"
-                        .formatted(ports.subList(0, 4).toArray()),
-                "--data-dir",
-                root.resolve(name).toString(),
-                "-Dmurmuration.admin.token=" + TOKEN,
-                "-Dpekko.cluster.seed-nodes=[]",
-                "-Dpekko.remote.artery.advanced.shutdown-flush-timeout=50ms",
-                "-Dpekko.management.http.hostname=127.0.0.1",
-                "-Dpekko.management.http.port=" + port(name)));
-        all.addAll(List.of(options));
-        running.put(name, MurmurationNode.start(NodeConfig.load(all.toArray(String[]::new))));
-        return running.get(name);
+        MurmurationNode node = new NodeOptions(name, members, root.resolve(name))
+                .addresses(ports.subList(0, 4))
+                .with("-Dmurmuration.admin.token=" + TOKEN, "-Dpekko.cluster.seed-nodes=[]")
+                .with("-Dpekko.remote.artery.advanced.shutdown-flush-timeout=50ms")
+                .with("-Dpekko.management.http.hostname=127.0.0.1", "-Dpekko.management.http.port=" + port(name))
+                .with(options)
+                .start();
+        running.put(name, node);
+        return node;
     }
 
     /** An option for {@link #start} with which the nodes form a Pekko cluster. */

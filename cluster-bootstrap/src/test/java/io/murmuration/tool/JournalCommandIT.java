@@ -10,11 +10,10 @@ import com.typesafe.config.Config;
 import io.murmuration.Group;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
-import io.murmuration.bootstrap.NodeConfig;
+import io.murmuration.bootstrap.NodeOptions;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.testkit.jvm.FreePorts;
 import io.murmuration.tool.cli.ExitCodes;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -95,19 +94,10 @@ final class JournalCommandIT {
     }
 
     private static Config config(Path data, String... more) {
-        List<String> options = new ArrayList<>(List.of(
-                "--node",
-                "n1",
-                "--members",
-                "n1",
-                "--addresses",
-                "n1=127.0.0.1:" + FreePorts.take(1).get(0),
-                "--data-dir",
-                data.toString(),
-                "-Dpekko.cluster.seed-nodes=[]",
-                "-Dmurmuration.bootstrap.management=off"));
-        options.addAll(List.of(more));
-        return NodeConfig.load(options.toArray(String[]::new));
+        return NodeOptions.singleNode(data)
+                .with("-Dpekko.cluster.seed-nodes=[]")
+                .with(more)
+                .load();
     }
 
     private static <T> T result(CompletionStage<T> stage) {

@@ -7,8 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.Group;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
-import io.murmuration.bootstrap.NodeConfig;
-import io.murmuration.testkit.jvm.FreePorts;
+import io.murmuration.bootstrap.NodeOptions;
 import io.murmuration.tool.cli.ExitCodes;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -54,17 +53,9 @@ final class JournalDamageIT {
     @BeforeAll
     static void writeSeveralSegments() throws Exception {
         folder = parent.resolve("n1");
-        MurmurationNode node = MurmurationNode.start(NodeConfig.load(
-                "--node",
-                "n1",
-                "--members",
-                "n1",
-                "--addresses",
-                "n1=127.0.0.1:" + FreePorts.take(1).get(0),
-                "--data-dir",
-                folder.toString(),
-                "-Dmurmuration.bootstrap.management=off",
-                "-Dmurmuration.journal.segment-bytes=4096"));
+        MurmurationNode node = NodeOptions.singleNode(folder)
+                .with("-Dmurmuration.journal.segment-bytes=4096")
+                .start();
         try {
             Replica<JournalCommandIT.Sum> replica = node.start(Group.of("sum", JournalCommandIT.Sum.machine()));
             for (int i = 1; i <= 60; i++) {

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
-import io.murmuration.bootstrap.NodeConfig;
+import io.murmuration.bootstrap.NodeOptions;
 import io.murmuration.bootstrap.tls.SslContexts;
 import io.murmuration.bootstrap.tls.TestAuthority;
 import io.murmuration.testkit.jvm.FreePorts;
@@ -196,23 +196,14 @@ final class HttpMethodsTest {
 
     private MurmurationNode start(boolean tls) throws IOException {
         Path tokens = Files.writeString(folder.resolve("tokens"), "a admin " + ADMIN + "\nr read-only " + READER);
-        List<String> options = new ArrayList<>(List.of(
-                "--node",
-                "n1",
-                "--members",
-                "n1",
-                "--addresses",
-                "n1=127.0.0.1:" + ports.get(0),
-                "--data-dir",
-                folder.resolve("data").toString(),
-                "--tokens-file",
-                tokens.toString(),
-                "-Dpekko.management.http.port=" + ports.get(1)));
+        NodeOptions options = new NodeOptions("n1", "n1", folder.resolve("data"))
+                .addresses(ports.subList(0, 1))
+                .with("--tokens-file", tokens.toString(), "-Dpekko.management.http.port=" + ports.get(1));
         if (tls) {
             TestAuthority.Identity own = new TestAuthority("ca").issue(folder, "n1");
-            options.addAll(own.options());
+            options.with(own.options());
             sockets = SslContexts.fromPem(own.ca()).getSocketFactory();
         }
-        return MurmurationNode.start(NodeConfig.load(options.toArray(String[]::new)));
+        return options.start();
     }
 }
