@@ -401,6 +401,21 @@
       </dependency>
       <dependency>
         <groupId>io.murmuration</groupId>
+        <artifactId>murmuration-machine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmuration</groupId>
+        <artifactId>murmuration-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmuration</groupId>
+        <artifactId>murmuration-state</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmuration</groupId>
         <artifactId>murmuration-sharding</artifactId>
         <version>${project.version}</version>
       </dependency>

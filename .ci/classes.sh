@@ -61,7 +61,10 @@ class_names() {
 misplaced_tests() {
     local modules
     # The module "compatibility" also compiles the starter's tests.
-    modules=$(sed -n 's#^    <module>\(.*\)</module>#\1|#p' pom.xml | tr -d '\n')examples/starter
+    modules=$({
+        sed -n 's#^    <module>\(.*\)</module>#\1|#p' pom.xml | grep -vxF 'framework|'
+        sed -n 's#^    <module>\(.*\)</module>#framework/\1|#p' framework/pom.xml
+    } | tr -d '\n')examples/starter
     test_files | grep -vE "^($modules)/src/test/java/.*(Test|IT)\.java$" |
         sed 's#$#: Maven runs only the classes named *Test or *IT in src/test/java of a module.#'
     files_with_tag slow | where part_of '' | sed 's#$#: no part runs its slow tests. Add it to part_of in .ci/classes.sh.#'

@@ -35,10 +35,10 @@ is_built() {
 }
 
 # Builds on first use and after the sources change. The arguments are the modules that this one depends on, besides
-# persistence, framework and sharding.
+# persistence, sharding and those in framework.
 build_if_stale() {
     local each log
-    for each in persistence framework sharding "$@" "$module"; do
+    for each in persistence framework/{machine,raft,state,runtime} sharding "$@" "$module"; do
         sources+=("$root/$each/src/main" "$root/$each/pom.xml")
     done
     if is_built && [[ -f $stamp && -z $(find "${sources[@]}" -type f -newer "$stamp" -print -quit) ]]; then

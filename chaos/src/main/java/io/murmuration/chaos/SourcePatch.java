@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 
@@ -13,11 +14,12 @@ record SourcePatch(String name, String file, String from, String to) {
     /** The system property with a directory inside the repository; by default the working directory. */
     private static final String REPOSITORY = "chaos.repository";
 
-    private static final String SOURCES = "framework/src/main/java/io/murmuration";
+    private static final List<String> MODULES = List.of("machine", "raft", "state", "runtime");
+    private static final String SOURCES = "src/main/java/io/murmuration";
 
     /** Compiles the patched file into the directory. */
     void compile(Path directory) throws IOException {
-        String source = Files.readString(sources().resolve(file));
+        String source = Files.readString(locate());
         if (!source.contains(from) || source.indexOf(from) != source.lastIndexOf(from)) {
             throw new IOException(file + " does not contain \"" + from + "\" exactly once. Update PlantedBug." + name()
                     + " to plant the same bug in the current code.");
@@ -47,11 +49,23 @@ record SourcePatch(String name, String file, String from, String to) {
         }
     }
 
-    private static Path sources() throws IOException {
+    private Path locate() throws IOException {
+        Path framework = framework();
+        for (String module : MODULES) {
+            Path source = framework.resolve(module).resolve(SOURCES).resolve(file);
+            if (Files.exists(source)) {
+                return source;
+            }
+        }
+        throw new IOException(
+                file + " does not exist. Update PlantedBug." + name() + " to plant the same bug in the current code.");
+    }
+
+    private static Path framework() throws IOException {
         Path start = Path.of(System.getProperty(REPOSITORY, "")).toAbsolutePath();
         for (Path directory = start; directory != null; directory = directory.getParent()) {
-            if (Files.isDirectory(directory.resolve(SOURCES))) {
-                return directory.resolve(SOURCES);
+            if (Files.isDirectory(directory.resolve("framework/runtime").resolve(SOURCES))) {
+                return directory.resolve("framework");
             }
         }
         throw new IOException(

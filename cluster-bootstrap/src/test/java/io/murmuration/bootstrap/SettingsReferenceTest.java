@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 final class SettingsReferenceTest {
     private static final String FILE = "src/main/resources/reference.conf";
     private static final List<String> LIBRARIES =
-            List.of("framework", "persistence", "cluster-bootstrap", "sharding", "http");
+            List.of("framework/runtime", "persistence", "cluster-bootstrap", "sharding", "http");
 
     private static final List<String> ESSENTIAL = List.of(
             "murmuration.node",
@@ -75,10 +75,11 @@ final class SettingsReferenceTest {
 
     @Test
     void theReferenceCoversEveryLibrary() throws IOException {
-        try (Stream<Path> modules = Files.list(Path.of(".."))) {
-            assertThat(modules.filter(module -> Files.exists(module.resolve(FILE)))
-                            .map(module -> module.getFileName().toString()))
-                    .containsExactlyInAnyOrderElementsOf(LIBRARIES);
+        Path root = Path.of("..");
+        try (Stream<Path> modules = Stream.concat(Files.list(root), Files.list(root.resolve("framework")))) {
+            assertThat(modules.filter(module -> Files.exists(module.resolve(FILE))))
+                    .containsExactlyInAnyOrderElementsOf(
+                            LIBRARIES.stream().map(root::resolve).toList());
         }
     }
 
@@ -88,7 +89,7 @@ final class SettingsReferenceTest {
         StringBuilder advanced = new StringBuilder(ADVANCED);
         Map<String, Setting> byKey = new HashMap<>();
         for (String library : LIBRARIES) {
-            common.append("\n## The library `murmuration-" + library + "`\n");
+            common.append("\n## The library `murmuration-" + Path.of(library).getName(0) + "`\n");
             String text = Files.readString(Path.of("..", library, FILE));
             StringBuilder listed = new StringBuilder();
             for (Section section : parse(text)) {

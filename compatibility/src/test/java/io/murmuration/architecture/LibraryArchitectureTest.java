@@ -13,6 +13,9 @@ import io.murmuration.bootstrap.HealthRoutes;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.bootstrap.RetryingJoinDecider;
 import io.murmuration.bootstrap.admin.ConsoleRoutes;
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.machine.StateMachine;
 import io.murmuration.persistence.JournalPlugin;
 import io.murmuration.persistence.SnapshotPlugin;
 import io.murmuration.rocksdb.RocksDbEngine;
@@ -36,6 +39,9 @@ final class LibraryArchitectureTest {
                 .withImportOption(LibraryArchitectureTest::namesPekkoOrBootstrap)
                 .importUrls(Stream.of(
                                 JournalPlugin.class,
+                                StateMachine.class,
+                                ReplicatedLog.class,
+                                Machine.class,
                                 Murmuration.class,
                                 ShardedService.class,
                                 MurmurationNode.class,

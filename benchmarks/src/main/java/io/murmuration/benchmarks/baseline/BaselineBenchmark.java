@@ -1,5 +1,6 @@
 package io.murmuration.benchmarks.baseline;
 
+import io.murmuration.benchmarks.Checkouts;
 import io.murmuration.benchmarks.ClusterOptions;
 import io.murmuration.benchmarks.CounterCluster;
 import io.murmuration.benchmarks.CounterCluster.Setup;
@@ -102,8 +103,7 @@ final class BaselineBenchmark implements Callable<Integer> {
     /** These hide this build's classes, so both sides run the same benchmark code and libraries. */
     private String baselineClasses() {
         StringBuilder entries = new StringBuilder();
-        for (String module : List.of("framework", "persistence", "cluster-bootstrap")) {
-            Path classes = checkout.toAbsolutePath().resolve(module).resolve("target/classes");
+        for (Path classes : Checkouts.classes(checkout.toAbsolutePath(), List.of("persistence", "cluster-bootstrap"))) {
             if (!Files.isDirectory(classes.resolve("io/murmuration"))) {
                 throw new ParameterException(
                         spec.commandLine(), classes + " has no classes. Run \"mvn compile\" in " + checkout + ".");

@@ -1,5 +1,6 @@
 package io.murmuration.benchmarks.ladder;
 
+import io.murmuration.benchmarks.Checkouts;
 import io.murmuration.testkit.jvm.JvmChild;
 import java.io.File;
 import java.nio.file.Files;
@@ -13,7 +14,7 @@ final class Builds {
     static final String OWN = System.getProperty("java.class.path");
 
     private static final List<String> MODULES =
-            List.of("persistence", "framework", "sharding", "cluster-bootstrap", "http", "rocksdb");
+            List.of("persistence", "sharding", "cluster-bootstrap", "http", "rocksdb");
 
     private Builds() {}
 
@@ -22,8 +23,8 @@ final class Builds {
         List<String> libraries = List.of(build.split(File.pathSeparator, -1));
         Path checkout = build.matches("\\d+\\.\\d+\\.\\d+") ? release(build) : Path.of(libraries.get(0));
         if (Files.exists(checkout.resolve("pom.xml"))) {
-            libraries = MODULES.stream()
-                    .map(module -> checkout.resolve(module + "/target/classes").toString())
+            libraries = Checkouts.classes(checkout, MODULES).stream()
+                    .map(Path::toString)
                     .toList();
             libraries.forEach(classes -> require(Files.isDirectory(Path.of(classes)), classes + " is missing."));
         }

@@ -132,6 +132,7 @@ final class ArtifactsIT {
 
     @ParameterizedTest
     @CsvSource({
+        "machine, io/murmuration/machine/StateMachine",
         "framework, io/murmuration/Replica",
         "persistence, io/murmuration/persistence/MurmurationStorage",
         "cluster-bootstrap, io/murmuration/bootstrap/MurmurationNode",
@@ -158,6 +159,9 @@ final class ArtifactsIT {
                 .containsExactlyInAnyOrder(
                         "parent",
                         "bom",
+                        "machine",
+                        "raft",
+                        "state",
                         "framework",
                         "persistence",
                         "sharding",

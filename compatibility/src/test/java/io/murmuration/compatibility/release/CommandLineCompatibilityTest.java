@@ -28,7 +28,8 @@ final class CommandLineCompatibilityTest {
     @OnNewestRelease
     void keepsCommandsOptionsAndTheirArity(Release release) throws Exception {
         CommandSyntax released = CommandSyntax.of(release.sources(), release.modules(), List.of(release.jar()));
-        CommandSyntax current = CommandSyntax.of(Release.CHECKOUT, release.modules(), CurrentBuild.modules());
+        List<String> successors = CurrentBuild.successorsOf(release);
+        CommandSyntax current = CommandSyntax.of(Release.CHECKOUT, successors, CurrentBuild.modules());
 
         assertThat(released.elements())
                 .contains("murmuration journal inspect", "bank up --nodes", "simulate --seeds", "idle --help");

@@ -89,7 +89,8 @@ final class StoredNamesTest {
     @Test
     void theResourcesHoldThePinnedNames() throws IOException {
         Set<String> names = new TreeSet<>();
-        try (Stream<Path> modules = Files.list(Release.CHECKOUT)) {
+        Path framework = Release.CHECKOUT.resolve("framework");
+        try (Stream<Path> modules = Stream.concat(Files.list(Release.CHECKOUT), Files.list(framework))) {
             for (Path root : modules.map(module -> module.resolve("src/main/resources"))
                     .filter(Files::isDirectory)
                     .toList()) {

@@ -81,7 +81,7 @@ final class AvailabilityMutants {
                                 "if (core.members().whyOutside() != null) {",
                                 "if (false) {")
                         .caughtByUnitTest(
-                                CORE + "log.LogFollowerTest#onlyARemovedNodeStopsWithoutWaitingForItsMachine"),
+                                CORE + "log.RemovedNodeStopTest#onlyARemovedNodeStopsWithoutWaitingForItsMachine"),
                 Mutant.of("named target need not have replayed", SOURCE, "a shard's leadership moves too early")
                         .patch(COORDINATOR, "lag.caughtUp(named, now)", "named")
                         .caughtByUnitTest(CORE + "election.TransferCoordinatorTest#"

@@ -1,6 +1,9 @@
 package io.murmuration.testkit.mutants;
 
+import io.murmuration.Murmuration;
+import io.murmuration.core.apply.Machine;
 import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.machine.StateMachine;
 import io.murmuration.persistence.StorageException;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.sim.SimulatedCluster;
@@ -50,10 +53,20 @@ import scala.Option;
 final class PatchedCode {
     static final Path MODULES = modules();
     private static final String MAIN = "src/main/java/io/murmuration";
-    private static final Path TESTS = MODULES.resolve("framework").resolve("src/test/java");
+    private static final List<String> PATCHABLE = List.of(
+            "framework/machine",
+            "framework/raft",
+            "framework/state",
+            "framework/runtime",
+            "sharding",
+            "testkit",
+            "persistence");
+    private static final List<Path> TESTS = PATCHABLE.stream()
+            .flatMap(module -> Stream.of(module + "/src/test/java", module + "/src/test/fixtures"))
+            .map(MODULES::resolve)
+            .filter(Files::isDirectory)
+            .toList();
     private static final Path SIMULATOR_TESTS = MODULES.resolve("testkit").resolve("src/test/java");
-    private static final Path JOURNAL_TESTS = MODULES.resolve("persistence").resolve("src/test/java");
-    private static final Path SHARDING_TESTS = MODULES.resolve("sharding").resolve("src/test/java");
     private static final String SHARED = PatchedCode.class.getPackageName();
     private static final List<String> TRIALS = List.of(SimulatorTrial.class.getName(), Chain.class.getName());
 
@@ -123,7 +136,7 @@ final class PatchedCode {
 
     private static Path modules() {
         Path directory = Path.of("").toAbsolutePath();
-        while (!Files.isDirectory(directory.resolve("framework").resolve(MAIN))) {
+        while (!Files.isDirectory(directory.resolve("framework/raft").resolve(MAIN))) {
             directory = directory.getParent();
             if (directory == null) {
                 throw new IllegalStateException("Run this from a directory inside the repository.");
@@ -133,7 +146,7 @@ final class PatchedCode {
     }
 
     private static Path source(String file) {
-        return Stream.of("framework", "sharding", "testkit", "persistence")
+        return PATCHABLE.stream()
                 .map(module -> MODULES.resolve(module).resolve(MAIN).resolve(file))
                 .filter(Files::exists)
                 .findFirst()
@@ -151,13 +164,12 @@ final class PatchedCode {
 
     /** The source file of a test class. The compiler finds its helpers on the source path. */
     static Path test(String unitTest) {
-        int hash = unitTest.indexOf('#');
-        Path root = unitTest.startsWith("io.murmuration.sharding.")
-                ? SHARDING_TESTS
-                : unitTest.startsWith("io.murmuration.testkit.")
-                        ? SIMULATOR_TESTS
-                        : unitTest.startsWith("io.murmuration.persistence.") ? JOURNAL_TESTS : TESTS;
-        return root.resolve(unitTest.substring(0, hash).replace('.', '/') + ".java");
+        String file = unitTest.substring(0, unitTest.indexOf('#')).replace('.', '/') + ".java";
+        return TESTS.stream()
+                .map(root -> root.resolve(file))
+                .filter(Files::exists)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("There is no unit test " + unitTest + "."));
     }
 
     private static final class Source extends SimpleJavaFileObject {
@@ -190,13 +202,7 @@ final class PatchedCode {
                 "-classpath",
                 classPath(),
                 "-sourcepath",
-                TESTS
-                        + File.pathSeparator
-                        + SIMULATOR_TESTS
-                        + File.pathSeparator
-                        + JOURNAL_TESTS
-                        + File.pathSeparator
-                        + SHARDING_TESTS,
+                TESTS.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
                 "-proc:none",
                 "-nowarn",
                 "-Xlint:none");
@@ -212,7 +218,10 @@ final class PatchedCode {
     /** The class path for compiling the patched sources. */
     private static String classPath() {
         return Stream.of(
+                        StateMachine.class,
                         ReplicatedLog.class,
+                        Machine.class,
+                        Murmuration.class,
                         SimulatedCluster.class,
                         ShardedGroup.class,
                         StorageException.class,
