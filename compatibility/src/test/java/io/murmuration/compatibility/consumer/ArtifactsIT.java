@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.compatibility.consumer.programs.EmbeddedProgram;
 import io.murmuration.compatibility.consumer.programs.EntitiesProgram;
+import io.murmuration.compatibility.consumer.programs.FoldProgram;
 import io.murmuration.compatibility.consumer.programs.HttpProgram;
 import io.murmuration.compatibility.consumer.programs.JournalProgram;
 import io.murmuration.compatibility.consumer.programs.NodeProgram;
@@ -67,6 +68,24 @@ final class ArtifactsIT {
         assertThat(thirdParty(jars)).isNotEmpty().isSubsetOf(thirdParty(ownClassPath()));
         assertThat(jars).noneMatch(jar -> jar.toString().contains("/org/lz4/"));
         assertThat(run(program, jars, 0)).contains(SUCCESS);
+    }
+
+    @Test
+    void aDomainModuleCompilesAndRunsItsFoldsWithoutPekkoOrJackson() throws Exception {
+        project.writePom(Project.murmuration("machine"), "");
+        Path programs = Path.of("src/test/java", FoldProgram.class.getPackageName().replace('.', '/'));
+        project.copy(programs.resolve("Sum.java"), "Sum.java");
+        project.copy(programs.resolve("FoldProgram.java"), "FoldProgram.java");
+
+        String classPath = project.classPathWith("classes");
+        project.javac(classPath, "-Xlint:all,-path", "-Werror", "Sum.java", "FoldProgram.java");
+
+        assertThat(classPath.split(File.pathSeparator, -1))
+                .extracting(entry -> new File(entry).getName().replaceAll("-\\d.*", ""))
+                .containsExactlyInAnyOrder("classes", "murmuration-machine", "jspecify");
+        try (Child java = project.java("-cp", classPath, FoldProgram.class.getName())) {
+            assertThat(java.awaitExit(0)).contains(SUCCESS);
+        }
     }
 
     @Test
