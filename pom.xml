@@ -620,8 +620,34 @@
           <configuration>
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
-            <!-- The internal packages. -->
-            <excludePackageNames>io.murmuration.actor:io.murmuration.actor.*:io.murmuration.codec:io.murmuration.codec.*:io.murmuration.core.*:io.murmuration.data:io.murmuration.data.*:io.murmuration.machine.internal:io.murmuration.pekko:io.murmuration.security:io.murmuration.persistence.*:io.murmuration.tool.*:io.murmuration.spring.offline:io.murmuration.spring.settings:io.murmuration.sharding.*:io.murmuration.testkit.sim.*</excludePackageNames>
+            <!-- The API packages, which PublicApiTest also reads from here. -->
+            <sourceFileIncludes>
+              <include>io/murmuration/*.java</include>
+              <include>io/murmuration/bootstrap/*.java</include>
+              <include>io/murmuration/chaos/*.java</include>
+              <include>io/murmuration/http/*.java</include>
+              <include>io/murmuration/machine/*.java</include>
+              <include>io/murmuration/machine/spi/*.java</include>
+              <include>io/murmuration/persistence/*.java</include>
+              <include>io/murmuration/projection/*.java</include>
+              <include>io/murmuration/sharding/*.java</include>
+              <include>io/murmuration/spi/*.java</include>
+              <include>io/murmuration/spring/*.java</include>
+              <include>io/murmuration/spring/test/*.java</include>
+              <include>io/murmuration/testkit/*.java</include>
+              <include>io/murmuration/testkit/history/*.java</include>
+              <include>io/murmuration/testkit/jvm/*.java</include>
+              <include>io/murmuration/testkit/sim/*.java</include>
+              <include>io/murmuration/tool/*.java</include>
+              <!-- API types in packages that are otherwise internal. -->
+              <include>io/murmuration/actor/node/QuarantineStatus.java</include>
+              <include>io/murmuration/bootstrap/admin/ConsoleRoutes.java</include>
+              <include>io/murmuration/bootstrap/management/AdminAccess.java</include>
+              <include>io/murmuration/bootstrap/management/ManagementServer.java</include>
+              <include>io/murmuration/bootstrap/tls/NodeTls.java</include>
+              <include>io/murmuration/bootstrap/tls/TlsSettings.java</include>
+              <include>io/murmuration/rocksdb/RocksDbEngine.java</include>
+            </sourceFileIncludes>
             <quiet>true</quiet>
             <additionalJOptions>
               <option>-J-XX:TieredStopAtLevel=1</option>

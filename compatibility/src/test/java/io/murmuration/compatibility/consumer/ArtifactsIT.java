@@ -73,7 +73,8 @@ final class ArtifactsIT {
     @Test
     void aDomainModuleCompilesAndRunsItsFoldsWithoutPekkoOrJackson() throws Exception {
         project.writePom(Project.murmuration("machine"), "");
-        Path programs = Path.of("src/test/java", FoldProgram.class.getPackageName().replace('.', '/'));
+        Path programs =
+                Path.of("src/test/java", FoldProgram.class.getPackageName().replace('.', '/'));
         project.copy(programs.resolve("Sum.java"), "Sum.java");
         project.copy(programs.resolve("FoldProgram.java"), "FoldProgram.java");
 
@@ -168,6 +169,23 @@ final class ArtifactsIT {
                 ZipFile javadoc = new ZipFile(deployed(module, "-javadoc.jar").toFile())) {
             assertThat(sources.getEntry(type + ".java")).isNotNull();
             assertThat(javadoc.getEntry(type + ".html")).isNotNull();
+        }
+    }
+
+    /** Maven Central also requires a Javadoc jar of an artifact without an API. */
+    @ParameterizedTest
+    @CsvSource({
+        "machine, io/murmuration/machine/internal/",
+        "raft, io/murmuration/core/",
+        "state, io/murmuration/core/",
+        "framework, io/murmuration/codec/",
+        "http, io/murmuration/http/json/"
+    })
+    void hasAJavadocJarWithoutItsInternalPackages(String module, String internal) throws IOException {
+        try (ZipFile sources = new ZipFile(deployed(module, "-sources.jar").toFile());
+                ZipFile javadoc = new ZipFile(deployed(module, "-javadoc.jar").toFile())) {
+            assertThat(sources.stream()).anyMatch(entry -> entry.getName().startsWith(internal));
+            assertThat(javadoc.stream()).noneMatch(entry -> entry.getName().startsWith(internal));
         }
     }
 

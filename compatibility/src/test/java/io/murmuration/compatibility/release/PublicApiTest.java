@@ -2,6 +2,8 @@ package io.murmuration.compatibility.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,27 +18,47 @@ import java.util.function.Function;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javassist.ClassPool;
 import javassist.CtClass;
 import javassist.CtMember;
 import javassist.Modifier;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The lists of {@link PublicApi} omit nothing that a release's packages, signatures or configuration offer. */
 @Tag("extended")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class PublicApiTest {
-    /** Any other package of a library counts as API, so a new one fails this test until it is listed or named here. */
+    /** A new package of a library fails this test until it is named here, or as API in the root POM. */
     private static final Pattern INTERNAL = Pattern.compile("io\\.murmuration\\.("
             + "(actor|codec|core|data|pekko|rocksdb|security)" // with their subpackages
             + "|(http\\.json|machine\\.internal|spring\\.(offline|settings))" // likewise
             + "|(bootstrap|persistence|sharding|testkit\\.sim|tool)\\.[a-z]+" // only the subpackages
             + ")\\..+");
 
+    private static final Pattern API_PACKAGE = Pattern.compile("<include>(io/murmuration[\\w/]*)/\\*\\.java</include>");
     private static final Pattern TYPE_IN_SIGNATURE = Pattern.compile("L(io/murmuration/[\\w/$]+)");
     private static final Pattern TYPE_IN_CONFIG = Pattern.compile("\"(io\\.murmuration\\.[\\w.$]+)\"");
+
+    @Test
+    void theJavadocCoversExactlyThePackagesThatAreNotInternal() throws Exception {
+        Set<String> packages = new TreeSet<>();
+        for (String module : libraries(CurrentBuild.successorsOf(Release.NEWEST))) {
+            Path root = Release.CHECKOUT.resolve(module).resolve("src/main/java");
+            try (Stream<Path> files = Files.walk(root)) {
+                files.filter(Files::isRegularFile)
+                        .map(file -> root.relativize(file.getParent()).toString())
+                        .forEach(directory -> packages.add(directory.replace(File.separatorChar, '.')));
+            }
+        }
+
+        assertThat(packages)
+                .filteredOn(name -> !INTERNAL.matcher(name + ".Type").matches())
+                .containsExactlyInAnyOrderElementsOf(apiPackages());
+    }
 
     @OnNewestRelease
     void listsOnlyTypesOfTheRelease(Release release) throws Exception {
@@ -51,15 +73,14 @@ final class PublicApiTest {
     @OnNewestRelease
     void listsThePublicTypesOfTheApiPackages(Release release) throws Exception {
         List<Path> libraries = new ArrayList<>();
-        for (String module : release.modules()) {
-            if (!module.startsWith("examples/") && !module.equals("benchmarks")) {
-                libraries.add(release.sources().resolve(module).resolve("src/main/java"));
-            }
+        for (String module : libraries(release.modules())) {
+            libraries.add(release.sources().resolve(module).resolve("src/main/java"));
         }
+        Set<String> packages = apiPackages();
         Stream<String> offered = types(release).values().stream()
+                .filter(type -> packages.contains(type.getPackageName()))
                 .filter(type -> isVisible(type.getModifiers()))
                 .map(CtClass::getName)
-                .filter(INTERNAL.asMatchPredicate().negate())
                 .filter(name -> libraries.stream()
                         .anyMatch(root -> Files.exists(root.resolve(name.replace('.', '/') + ".java"))));
 
@@ -97,6 +118,19 @@ final class PublicApiTest {
         listsThePublicTypesOfTheApiPackages(release);
         listsTheTypesInTheSignaturesOfTheApi(release);
         listsTheClassesThatConfigurationNames(release);
+    }
+
+    /** The packages from which the root POM generates the Javadoc. */
+    private static Set<String> apiPackages() throws IOException {
+        return matches(API_PACKAGE, Files.readString(Release.CHECKOUT.resolve("pom.xml")))
+                .map(directory -> directory.replace('/', '.'))
+                .collect(Collectors.toSet());
+    }
+
+    private static List<String> libraries(List<String> modules) {
+        return modules.stream()
+                .filter(module -> !module.startsWith("examples/") && !module.equals("benchmarks"))
+                .toList();
     }
 
     private static void assertListed(PublicApi api, Collection<String> offered, String known) {
