@@ -25,5 +25,7 @@
 
   <properties>
     <unpublished>true</unpublished>
+    <!-- Otherwise javadoc:aggregate would skip the four modules too. -->
+    <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 </project>
