@@ -91,6 +91,7 @@ final class MetricsClusterIT {
             assertThat(scrape.value("asks_total outcome=ok")).isEqualTo(n == 1 ? 1 : 0);
             assertThat(scrape.labels("follower_lag_entries", "follower"))
                     .isEqualTo(n == 1 ? List.of("n2", "n3") : List.of());
+            assertThat(scrape.labels("batch_held_seconds", "reason")).isEqualTo(n == 1 ? List.of("none") : List.of());
         }
     }
 

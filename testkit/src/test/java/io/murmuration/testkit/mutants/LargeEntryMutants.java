@@ -18,7 +18,7 @@ final class LargeEntryMutants {
                         .patch("core/log/PieceSender.java", "if (index != 0) {", "if (false) {")
                         .caughtByUnitTest(TEST + "anEntryThatWasBegunInPiecesAndSentWholeIsNotContinued"),
                 Mutant.of("full log begins dry runs", SOURCE, "a queue of tiny commands exhausts the heap")
-                        .patch("core/log/Leader.java", "dryRun.addsResults()", "false")
+                        .patch("core/log/BatchGate.java", "dryRun.addsResults()", "false")
                         .caughtByUnitTest(TEST + "aFullLeaderBeginsNoDryRunUntilItsMachineHasCaughtUp"),
                 Mutant.of("follower has no room for a large entry", SOURCE, "the group commits nothing more")
                         .patch("core/log/LogLimits.java", "(exempt ||", "(")

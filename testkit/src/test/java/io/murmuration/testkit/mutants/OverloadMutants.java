@@ -16,7 +16,7 @@ final class OverloadMutants {
                         .patch("core/log/Leader.java", "own && proposals.beginsWithOwn()", "false")
                         .caughtByUnitTest(PEAKS + "aWaveOfTimersTakesTurnsWithTheCallers"),
                 Mutant.of("leader never waits for a member that folds", SOURCE, "the member never catches up")
-                        .patch("core/log/Leader.java", "pacer.holdsBack(now)", "false")
+                        .patch("core/log/BatchGate.java", "pacer.holdsBack(now)", "false")
                         .caughtByUnitTest(PEAKS + "aFollowerThatFoldsCatchesUpUnderOverload"),
                 Mutant.of("leader keeps other shards behind a batch job", SOURCE, "each of their attempts times out")
                         .patch("core/log/DeadlineCheck.java", "now - message.queuedAt", "0")

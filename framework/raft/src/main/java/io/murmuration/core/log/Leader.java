@@ -50,8 +50,6 @@ import org.jspecify.annotations.Nullable;
  * path. Not thread-safe.
  */
 final class Leader {
-    /** The most uncommitted batches under load. Proposals that arrive meanwhile form the next batch. */
-    static final int BATCHES_MAX = 2;
     /** The maximum size of a batch, which fills one message. */
     static final long BATCH_BYTES = Replication.MESSAGE_BYTES;
     /** The interval between snapshot requests while the log is full, in T. */
@@ -78,17 +76,11 @@ final class Leader {
     private final Epoch epoch;
     private final long term;
     private final long noOp;
-    private final Pipeline batches = new Pipeline();
-    /** How many entries the last batch of proposals had; 0 if it was full. */
-    private int lastSize;
-
     private final ArrayList<Read> reads = new ArrayList<>();
     private final MembershipCoordinator coordinator;
     private final FeatureActivation activation;
     private final DryRunGate dryRun = new DryRunGate();
-    private final FoldWindow folds;
-    private final FoldPacer pacer;
-    private final CommitWindow commits;
+    private final BatchGate gate;
     private final DeadlineCheck deadlines;
     /** A reading of both clocks, from which configuration entries get their timestamps. */
     private Moment clocks;
@@ -110,9 +102,6 @@ final class Leader {
         this.proposals = proposals;
         this.term = term;
         this.noOp = state.tail().lastIndex() + 1;
-        this.folds = new FoldWindow(state.settings().timeoutNanos(), noOp);
-        this.pacer = new FoldPacer(state.settings().timeoutNanos());
-        this.commits = new CommitWindow(state.settings().timeoutNanos());
         this.deadlines = new DeadlineCheck(state, proposals);
         this.epoch = Epoch.begin(state.self(), term, state.tail().last(), at.nanos(), at.millis());
         this.replication = new Replication(state, epoch, at.nanos());
@@ -126,6 +115,8 @@ final class Leader {
         this.transfer = new LeadershipTransfer(state, replication, deduplicator, term);
         this.rollout = new Rollout(state, replication, transfer, versions, term, at.nanos());
         this.promotion = new PromotionGate(state, replication, rollout, term, at.nanos());
+        BatchGate.Holders holders = new BatchGate.Holders(transfer, dryRun, rollout, promotion, now -> isFull(0, now));
+        this.gate = new BatchGate(state, proposals, replication.throttle(), holders, disks, deadlines, noOp);
         append(List.of(new Entry(new EntryId(noOp, term), at.millis(), new NoOp())), at.nanos());
         replication.probeAll(at.nanos());
         this.askAt = at.nanos();
@@ -414,45 +405,20 @@ final class Leader {
         if (step instanceof HandOverStep.Replaying replaying) {
             coordinator.replaying(replaying.learners(), now);
         } else if (step instanceof HandOverStep.Lagging lagging) {
-            pacer.lagging(lagging.any(), now);
+            gate.lagging(lagging.any(), now);
         } else {
             transfer.step(step, now);
         }
     }
 
-    /**
-     * Appends queued proposals, as far as {@link #mayBegin} allows. Appends nothing during a leadership transfer: "the
-     * prior leader stops accepting new client requests" (thesis 3.10).
-     */
+    /** Appends queued proposals, or asks for their dry run, as far as the {@link BatchGate} permits. */
     void flush(long now) {
-        while (!transfer.holdsBack() && !proposals.isEmpty() && mayBegin(now)) {
-            int room = room();
-            // With dry runs, the leader has more work than its followers anyway.
-            if (room == 0 || (!state.dryRuns() && pacer.holdsBack(now))) {
-                deadlines.backlogged(now);
-                return;
-            }
-            folds.began(state.tail().lastIndex() + 1, now);
-            DiskShortage shortage = disks.shortage(now);
-            if (shortage.limitsGrowth()) {
-                state.requireDryRuns();
-            }
-            if (!state.dryRuns() || state.members().featureLevel() < FeatureLevel.MANAGED_STATE) {
-                append(takeBatch(replication.throttle().batchBytes(now), room, now), now);
-            } else if (dryRun.isWaiting() || rollout.holdsBack() || promotion.holdsBack()) {
-                if (proposals.size() > dryRun.reserved()) {
-                    deadlines.backlogged(now);
-                }
-                return;
-            } else if (dryRun.addsResults()
-                    && (isFull(0, now) || !state.limits().admitsResults())) {
-                deadlines.backlogged(now);
-                dryRun.postpone(state.settings().timeoutNanos(), now);
-                return;
+        for (BatchGate.Permit permit = gate.next(now); permit != null; permit = gate.next(now)) {
+            DiskShortage shortage = permit.dryRunUnder();
+            if (shortage == null) {
+                append(takeBatch(permit.bytes(), permit.entries(), now), now);
             } else {
-                long bytesMax = replication.throttle().batchBytes(now);
-                List<Entry> next = proposals.peek(
-                        state.tail().lastIndex(), term, bytesMax, Math.min(room, DryRunGate.ENTRIES_MAX));
+                List<Entry> next = proposals.peek(state.tail().lastIndex(), term, permit.bytes(), permit.entries());
                 state.emit(new Effect.RunDry(
                         dryRun.request(next, rollout.voters(now)).under(shortage)));
                 dryRun.expectBy(
@@ -480,35 +446,16 @@ final class Leader {
         flush(now);
     }
 
-    /** How many entries can be committed and applied soon. */
-    private int room() {
-        long last = state.tail().lastIndex();
-        return state.measuresFolds()
-                ? Math.min(folds.room(last - state.applied()), commits.room(last - state.commit()))
-                : Integer.MAX_VALUE;
-    }
-
     private List<Entry> takeBatch(long bytesMax, int countMax, long now) {
         long waited = proposals.waitedNanos(now);
         boolean own = proposals.beginsWithOwn();
         List<Entry> batch = proposals.take(state.tail().lastIndex(), term, bytesMax, countMax);
-        lastSize = proposals.isEmpty() ? batch.size() : 0;
+        gate.taken(batch.size());
         if (own && proposals.beginsWithOwn() && waited >= state.settings().timeoutNanos() / 5) {
             proposals.promoteCallers(Math.max(CALLERS_TURN_MIN, batch.size()));
         }
         deadlines.taken(batch.size(), waited, now);
         return batch;
-    }
-
-    /**
-     * Unless the pipeline admits it, the second uncommitted batch must have at least as many entries. A batch's cost
-     * barely depends on its size, and small batches would keep each other small.
-     */
-    private boolean mayBegin(long now) {
-        if (state.members().deleted() || !replication.throttle().admits(now)) {
-            return false;
-        }
-        return batches.admits(now) || (batches.size() < BATCHES_MAX && proposals.size() >= lastSize);
     }
 
     /** Handles a follower's reply in this term. */
@@ -542,10 +489,7 @@ final class Leader {
 
     /** The Machine has applied more entries, and has spent this time on folds. */
     void folded(long busyNanos, long now) {
-        boolean waited = folds.isFull();
-        folds.applied(state.applied(), busyNanos, now);
-        pacer.folded(busyNanos, now);
-        if (waited) {
+        if (gate.folded(busyNanos, now)) {
             flush(now);
         }
     }
@@ -613,7 +557,7 @@ final class Leader {
     }
 
     void wake(long now) {
-        deadlines.wake(dryRun.reserved(), folds.latency(), now);
+        deadlines.wake(dryRun.reserved(), gate.latency(), now);
         replication.wake(now);
         flushThrottled(now);
         coordinator.wake(now);
@@ -626,7 +570,7 @@ final class Leader {
         if (transfer.wake(now) || retries) {
             flush(now);
         }
-        if (pacer.resumes(now)) {
+        if (gate.resumes(now)) {
             flush(now);
         }
         if (dryRun.resumes(now)) {
@@ -645,7 +589,7 @@ final class Leader {
     long wakeAt() {
         long at = Deadline.earlier(Deadline.earlier(replication.wakeAt(), coordinator.wakeAt()), transfer.wakeAt());
         at = Deadline.earlier(at, Deadline.earlier(rollout.wakeAt(), promotion.wakeAt()));
-        at = Deadline.earlier(at, Deadline.earlier(deadlines.wakeAt(), pacer.wakeAt()));
+        at = Deadline.earlier(at, Deadline.earlier(deadlines.wakeAt(), gate.wakeAt()));
         return Deadline.earlier(Deadline.earlier(at, dryRun.wakeAt()), activation.wakeAt());
     }
 
@@ -678,6 +622,8 @@ final class Leader {
                 transfer.status(),
                 refusedAt == Deadline.NEVER ? -1 : now - refusedAt,
                 deadlines.sinceRefusal(now),
+                gate.heldBy(),
+                proposals.waitedNanos(now),
                 LogView.followers(replication, now),
                 activation.heldBackBy(now),
                 activation.versionHeldBackBy(now),
@@ -693,9 +639,7 @@ final class Leader {
             state.commitTo(commit);
             proposals.committed(commit);
             proposals.settle(state, null);
-            batches.answered(commit, now);
-            commits.committed(commit, now);
-            folds.committed(commit, now);
+            gate.committed(commit, now);
             if (before < noOp) {
                 state.startup().level(commit);
                 reads.forEach(this::confirm);
@@ -745,9 +689,7 @@ final class Leader {
         } else {
             state.append(batch, now);
         }
-        batches.sent(state.tail().lastIndex(), now);
-        commits.appended(state.tail().lastIndex(), state.commit(), now);
-        folds.appended(state.tail().lastIndex(), now);
+        gate.appended(now);
         replication.feedAll(now);
         leaveQuiescence();
     }
@@ -763,7 +705,7 @@ final class Leader {
     }
 
     private void askForFlush(long now) {
-        if (mayBegin(now) && proposals.askForFlush()) {
+        if (gate.mayBegin(now) && proposals.askForFlush()) {
             state.emit(new Effect.FlushSoon());
         }
     }

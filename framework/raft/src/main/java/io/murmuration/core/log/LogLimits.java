@@ -94,7 +94,7 @@ final class LogLimits {
      */
     long readBytes() {
         long parts = 4 * (state.members().everyone().count() + 1);
-        long least = Math.min(Leader.BATCHES_MAX * Leader.BATCH_BYTES, bytesMax() / parts);
+        long least = Math.min(BatchGate.BATCHES_MAX * Leader.BATCH_BYTES, bytesMax() / parts);
         return Math.max(least, Math.min(ApplyWindow.SLICE_BYTES, heapBytes() / parts));
     }
 

@@ -80,6 +80,8 @@ public record LogView(
      * @param transfer the progress of a leadership transfer, or null
      * @param refused the time since the last overload refusal, in nanoseconds; negative if there was none
      * @param refusedAsLate the same for a command that would have been answered too late
+     * @param heldBy why the queued commands wait, or null
+     * @param queuedNanos how long the first of them has waited, or 0
      * @param holdingBack the members that do not allow the next feature level, or have not announced it
      * @param holdingVersionBack the members that do not allow a machine version that another member implements
      * @param compares whether the next feature level waits for a comparison of the members' states
@@ -92,6 +94,8 @@ public record LogView(
             @Nullable String transfer,
             long refused,
             long refusedAsLate,
+            @Nullable HoldReason heldBy,
+            long queuedNanos,
             List<FollowerView> followers,
             List<String> holdingBack,
             List<String> holdingVersionBack,

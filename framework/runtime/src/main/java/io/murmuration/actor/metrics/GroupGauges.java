@@ -180,6 +180,11 @@ final class GroupGauges {
         gauges.add(Metric.COMMIT_INDEX, (double) log.commit(), "group", group);
         gauges.add(Metric.LOG_BYTES, (double) log.room().bytes(), "group", group);
         gauges.add(Metric.SNAPSHOT_INDEX, (double) log.snapshot(), "group", group);
+        LogView.Leading leading = log.leading();
+        if (leading != null) {
+            String reason = leading.heldBy() == null ? "none" : Metric.label(leading.heldBy());
+            gauges.add(Metric.BATCH_HELD_SECONDS, leading.queuedNanos() / 1e9, "group", group, "reason", reason);
+        }
         log.matched()
                 .forEach((follower, match) ->
                         gauges.add(Metric.FOLLOWER_LAG_ENTRIES, lag(log, match), "group", group, "follower", follower));

@@ -65,6 +65,7 @@ enum Metric {
     ARCHIVE_RESTORABLE_TIMESTAMP_SECONDS(
             "The newest time that `backup --follow` has reported as restorable, or 0 before its first base."),
     FOLLOWER_LAG_ENTRIES("Entries of the leader's log that the follower has not acknowledged."),
+    BATCH_HELD_SECONDS("How long the first command in the leader's queue has waited, by what holds it back."),
 
     // Gauges of a group that uses the feature
     PENDING_TIMERS("Timers that have not fired."),

@@ -474,7 +474,7 @@ public final class Explainer {
                         Kind.OVERLOADED,
                         "This leader refused commands " + seconds(leading.refusedAsLate())
                                 + " ago, because it could not answer them within their timeouts."
-                                + " Reduce the load, make the folds faster, or check the disks.");
+                                + " Reduce the load, make the folds faster, or check the disks." + hold(leading));
             }
             return;
         }
@@ -535,7 +535,16 @@ public final class Explainer {
                         TableExplainer.size(replies.table())
                                 + FeedExplainer.size(replies.feed())
                                 + memory().summary()
-                                + activation(log.leading()));
+                                + activation(log.leading())
+                                + hold(log.leading()));
+    }
+
+    /** A shorter wait is ordinary batching. */
+    private String hold(LogView.@Nullable Leading leading) {
+        return leading == null || leading.heldBy() == null || leading.queuedNanos() < replies.timeoutNanos() / 5
+                ? ""
+                : " Commands have waited in the leader's queue for " + seconds(leading.queuedNanos()) + ", because "
+                        + leading.heldBy().clause() + ".";
     }
 
     /** Not a finding: an upgrade may be in progress, or an operator may hold the activation back. */

@@ -197,6 +197,27 @@ class ExplainerTest {
     }
 
     @Test
+    void namesWhatHoldsQueuedCommandsBack() {
+        Situation transfer = Situation.leading();
+        transfer.logCut.add("n2");
+        transfer.proposes(1, 8);
+        transfer.orders(new AdminRequest.TransferLeadership("n2"));
+        transfer.proposes(1, 8);
+        Situation commits = Situation.leading();
+        commits.diskHangs.addAll(List.of("n2", "n3", "n4", "n5"));
+        commits.proposes(3, 8);
+        assertThat(commits.explained().summary()).doesNotContain("queue");
+
+        transfer.runs(T.dividedBy(2));
+        commits.runs(T.dividedBy(2));
+
+        assertThat(transfer.explained().summary()).endsWith(", because a leadership transfer is in progress.");
+        assertThat(commits.explained().summary())
+                .contains(" Commands have waited in the leader's queue for 0.")
+                .endsWith(", because earlier batches are not committed yet.");
+    }
+
+    @Test
     void blamesItsOwnDisk() {
         Situation situation = Situation.leading();
         situation.diskHangs.add("n1");

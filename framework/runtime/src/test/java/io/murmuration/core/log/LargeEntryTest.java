@@ -155,6 +155,7 @@ final class LargeEntryTest {
         List<byte[]> results = group.propose(l, LARGE, LARGE, LARGE);
         group.runFor(4 * T);
         assertThat(l.log.last().index()).isEqualTo(2);
+        assertThat(l.log.view(group.now).leading().heldBy()).isEqualTo(HoldReason.LOG_FULL);
 
         l.applies = true;
         l.perform(l.log.applied(2));
