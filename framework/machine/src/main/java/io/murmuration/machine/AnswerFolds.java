@@ -81,21 +81,14 @@ final class AnswerFolds {
         }
         Kind kind = Kinds.of(state.schema()).named(response.kind());
         var fold = (Answer.Fold<E, Object, Object>) kind.answerFold(response.commandType());
-        Applied<Entities<E>, Void> result = new EntityFold<E, Object, Void>((entity, rows, any, at) -> fold.apply(
-                        entity,
-                        rows,
-                        response.command(),
-                        response.answer(cells.rules().keepsWork()),
-                        at))
-                .apply(
-                        state.with(cells.with(pending, null, meta.index())),
-                        kind,
-                        response.sender(),
-                        Incarnations.ifDeleted(cells, response, pending),
-                        response,
-                        meta,
-                        null);
-        // Nobody receives the value of a rejection.
+        EntityFold<E, Object, Void> ofSender = new EntityFold<>((entity, rows, any, at) ->
+                fold.apply(entity, rows, response.command(), response.answer(cells.rules().keepsWork()), at));
+        EntityState<E> answered = state.with(cells.with(pending, null, meta.index()));
+        String former = Incarnations.ifDeleted(cells, response, pending);
+        Applied<Entities<E>, Void> result = former == null
+                ? ofSender.applyCommand(answered, kind, response.sender(), response, meta)
+                : ofSender.answerDeletedSender(answered, kind, response.sender(), former, response, meta);
+        // The value of a rejection has no receiver.
         return new Applied<>(result.state(), null, result.reason(), null, result.actions());
     }
 }

@@ -30,98 +30,163 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
     public Applied<Entities<E>, R> apply(Entities<E> entities, C command, Meta meta) {
         EntityState<E> state = (EntityState<E>) entities;
         String key = state.schema().keyOf(Objects.requireNonNull(command));
-        return key == null
-                ? FoldWarnings.refused(state, command, InvalidKeys.OF_ENTITY)
-                : apply(
-                        state,
-                        Objects.requireNonNull(Kinds.of(state.schema()).ofCommand(command)),
-                        key,
-                        null,
-                        command,
-                        meta,
-                        null);
+        if (key == null) {
+            return FoldWarnings.refused(state, command, InvalidKeys.OF_ENTITY);
+        }
+        return applyCommand(state, Objects.requireNonNull(Kinds.of(state.schema()).ofCommand(command)), key, command, meta);
     }
 
+    /** Applies a command, or an answer whose sender still exists. */
+    Applied<Entities<E>, R> applyCommand(EntityState<E> state, Kind kind, String key, C command, Meta meta) {
+        Step step = new Step(state, kind, key, command, meta, null);
+        step.run(step.stored);
+        return step.hasInvalidKey() ? step.refuse() : step.settle().store(null);
+    }
+
+    /** Applies a command that another fold has called. A rejection changes nothing, and ends that fold's command too. */
     @Override
     @SuppressWarnings("unchecked") // a fold only receives its own commands and entities
     public Applied<?, ?> call(EntityState<?> state, Kind kind, String key, Object command, Meta meta, Calls caller) {
-        Applied<?, ?> result = apply((EntityState<E>) state, kind, key, null, (C) command, meta, caller);
+        Step step = new Step((EntityState<E>) state, kind, key, (C) command, meta, caller);
+        step.run(step.stored);
+        Applied<?, ?> result;
+        if (step.hasInvalidKey()) {
+            result = step.refuse();
+        } else {
+            result = step.aborted != null ? rejectionIn(state, step.aborted) : step.store(null);
+        }
         StateMachine.requireDeclaredRejection(CallTargets.typeOf(command), result.rejection());
         return result;
     }
 
     /**
-     * {@code former} is the incarnation of a deleted entity that gets an answer, and otherwise null. Its fold can bring
-     * it back, unless a successor has the key.
+     * Applies an answer whose sender, the incarnation {@code former}, has been deleted. Its fold receives the initial
+     * entity, and can bring the sender back, unless a successor has the key.
      */
-    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the table holds what the folds have returned
-    Applied<Entities<E>, R> apply(
-            EntityState<E> state,
-            Kind kind,
-            String key,
-            @Nullable String former,
-            C command,
-            Meta meta,
-            @Nullable Calls caller) {
-        Kinds kinds = Kinds.of(state.schema());
-        Cells.Cell cell = kinds.arePlain() && caller == null ? null : kind.cell(state.table(), key);
-        EntityRows rows = new EntityRows(state, kind, key, meta, caller);
-        if (cell != null && caller != null) {
-            rows.countRead(cell.stored().length);
-        }
-        EntityTable.Slot slot = kind.slot(state.table(), key, cell);
-        Object stored = slot.entity();
-        E successor = former == null ? null : (E) stored;
-        Object own = former == null ? stored : null;
-        E before = (E) (own != null ? own : state.table().copyOf(kind.initial()));
+    Applied<Entities<E>, R> answerDeletedSender(
+            EntityState<E> state, Kind kind, String key, String former, C answer, Meta meta) {
+        Step step = new Step(state, kind, key, answer, meta, null);
+        E successor = step.stored;
         if (successor != null) {
-            rows.hideStored();
+            step.rows.hideStored();
         }
-        Applied<E, R> result = run(before, before == kind.initial() && own == null, rows, command, meta);
-        Applied<E, R> aborted =
-                caller == null && rows.calledCommands() == null ? null : rejectionOfAll(rows, result, command, key);
-        if (aborted != null ? InvalidKeys.isRefusal(aborted) : sendsToInvalidKey(state.schema(), result)) {
+        step.run(null);
+        if (step.hasInvalidKey()) {
+            return step.refuse();
+        }
+        return (successor == null || step.aborted != null ? step.settle() : step.spare(successor)).store(former);
+    }
+
+    /** One application of the fold: it reads the entity, runs the fold, and stores the result. */
+    private final class Step {
+        private final EntityState<E> state;
+        private final Kind kind;
+        private final String key;
+        private final C command;
+        private final Meta meta;
+        private final boolean called;
+        private final Kinds kinds;
+        private final Cells.@Nullable Cell cell;
+        private final EntityRows rows;
+        private final EntityTable.Slot slot;
+        private final @Nullable E stored;
+
+        private @Nullable E before;
+        private @Nullable Applied<E, R> folded;
+
+        /** The rejection that undoes an atomic command, or null. */
+        private @Nullable Applied<E, R> aborted;
+
+        @SuppressWarnings("unchecked") // the table holds what the folds have returned
+        Step(EntityState<E> state, Kind kind, String key, C command, Meta meta, @Nullable Calls caller) {
+            this.state = state;
+            this.kind = kind;
+            this.key = key;
+            this.command = command;
+            this.meta = meta;
+            this.called = caller != null;
+            this.kinds = Kinds.of(state.schema());
+            this.cell = kinds.arePlain() && !called ? null : kind.cell(state.table(), key);
+            this.rows = new EntityRows(state, kind, key, meta, caller);
+            if (cell != null && called) {
+                rows.countRead(cell.stored().length);
+            }
+            this.slot = kind.slot(state.table(), key, cell);
+            this.stored = (E) slot.entity();
+        }
+
+        /** Runs the fold on an entity, or on the initial one. */
+        @SuppressWarnings({"unchecked", "ReferenceEquality"}) // a copy of an E; only that very object is shared
+        void run(@Nullable E entity) {
+            E given = entity != null ? entity : (E) state.table().copyOf(kind.initial());
+            Applied<E, R> result = runFold(given, given == kind.initial() && entity == null, rows, command, meta);
+            before = given;
+            folded = result;
+            aborted = !called && rows.calledCommands() == null ? null : rejectionOfAll(rows, result, command, key);
+        }
+
+        private Applied<E, R> result() {
+            return Objects.requireNonNull(folded);
+        }
+
+        boolean hasInvalidKey() {
+            return aborted != null ? InvalidKeys.isRefusal(aborted) : sendsToInvalidKey(state.schema(), result());
+        }
+
+        Applied<Entities<E>, R> refuse() {
             if (command instanceof Response<?, ?>) {
                 throw Refusals.of(InvalidKeys.OF_RECEIVER); // keeps the answer pending
             }
             return FoldWarnings.refused(state, command, InvalidKeys.OF_RECEIVER);
         }
-        if (aborted != null && caller != null) {
-            return rejectionIn(state, aborted);
+
+        /** Undoes what a rejection must not keep. */
+        @SuppressWarnings("unchecked") // the table holds what the folds have returned
+        Step settle() {
+            if (aborted != null) {
+                // The entity is stored as it was, which makes it the owner of the idempotency key and of any answer.
+                rows.rollBackTo(state);
+                folded = rejectionIn((E) Objects.requireNonNullElse(slot.entity(), kind.initial()), aborted);
+            } else if (result().reason() != null && !keepsRows(rows)) {
+                checkRollBack(rows, Objects.requireNonNull(before), result(), command, key);
+                rows.rollBack();
+            }
+            return this;
         }
-        if (aborted != null) {
-            // The entity is stored as it was, which makes it the owner of the idempotency key and of any answer.
-            rows.rollBackTo(state);
-            result = rejectionIn((E) Objects.requireNonNullElse(slot.entity(), kind.initial()), aborted);
-        } else if (successor != null) {
-            checkSparing(kind, rows, result, command, key);
-            result = sparing(successor, rows, result);
-        } else if (result.reason() != null && !keepsRows(rows)) {
-            checkRollBack(rows, before, result, command, key);
-            rows.rollBack();
+
+        /** Leaves the entity that now has a deleted sender's key as it is. */
+        Step spare(E successor) {
+            checkSparing(kind, rows, result(), command, key);
+            folded = sparing(successor, rows, result());
+            return this;
         }
-        boolean staysAbsent =
-                stored == null && !rows.hasPut() && state.table().isUnchanged(kind.initial(), result.state());
-        boolean deleted = result.actions().contains(new Action.Delete());
-        E after = staysAbsent || deleted ? null : result.state();
-        boolean tracked = kind.sendsRequests() && FoldRules.of(state.table()).keepsWork();
-        String sender = former != null || (tracked && (stored != null || after != null)) ? former : Incarnations.ANY;
-        List<Action> actions =
-                result.actions().isEmpty() ? List.of() : scoped(result.actions(), key, sender, kind, kinds, rows, meta);
-        if (deleted && rows.deleteAll()) {
-            actions.add(Maintenance.SWEEP.timer());
+
+        /** {@code former} is the incarnation of a deleted sender that this step may bring back, or null. */
+        @SuppressWarnings("ReferenceEquality") // a table is immutable, so the same one has had no writes
+        Applied<Entities<E>, R> store(@Nullable String former) {
+            Applied<E, R> result = result();
+            boolean staysAbsent =
+                    stored == null && !rows.hasPut() && state.table().isUnchanged(kind.initial(), result.state());
+            boolean deleted = result.actions().contains(new Action.Delete());
+            E after = staysAbsent || deleted ? null : result.state();
+            boolean tracked = kind.sendsRequests() && FoldRules.of(state.table()).keepsWork();
+            String sender = former != null || (tracked && (stored != null || after != null)) ? former : Incarnations.ANY;
+            List<Action> actions =
+                    result.actions().isEmpty() ? List.of() : scoped(result.actions(), key, sender, kind, kinds, rows, meta);
+            if (deleted && rows.deleteAll()) {
+                actions.add(Maintenance.SWEEP.timer());
+            }
+            if (tracked && stored != null && deleted) {
+                rows.updateIncarnation(Incarnations.after(meta));
+            } else if (tracked && command instanceof Response<?, ?>) {
+                rows.updateIncarnation(stored == null && after != null ? former : null);
+            }
+            if (cell != null) {
+                rows.reindexEntity(cell, after, meta.version());
+            }
+            EntityTable.Slot current = rows.table() == state.table() ? slot : kind.slot(rows.table(), key, cell);
+            return finish(state.with(current.with(after, meta.index())), rows, result, actions, called ? meta.step() : 0);
         }
-        if (tracked && stored != null && deleted) {
-            rows.updateIncarnation(Incarnations.after(meta));
-        } else if (tracked && command instanceof Response<?, ?>) {
-            rows.updateIncarnation(stored == null && after != null ? former : null);
-        }
-        if (cell != null) {
-            rows.reindexEntity(cell, after, meta.version());
-        }
-        EntityTable.Slot current = rows.table() == state.table() ? slot : kind.slot(rows.table(), key, cell);
-        return finish(
-                state.with(current.with(after, meta.index())), rows, result, actions, caller == null ? 0 : meta.step());
     }
 
     private Applied<Entities<E>, R> finish(
@@ -145,7 +210,7 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
                 calls == null ? own : calls.followedBy(own));
     }
 
-    /** The receiver would reject the command after this entity has changed, and nobody would be told. */
+    /** The receiver would reject the command after this entity has changed, and its sender would not learn of that. */
     private static boolean sendsToInvalidKey(EntitySchema<?> schema, Applied<?, ?> result) {
         for (Action action : result.actions()) {
             if (action instanceof Action.Emit emit
@@ -235,7 +300,7 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
         }
     }
 
-    private Applied<E, R> run(E before, boolean shared, EntityRows rows, C command, Meta meta) {
+    private Applied<E, R> runFold(E before, boolean shared, EntityRows rows, C command, Meta meta) {
         int hash = shared ? before.hashCode() : 0;
         Applied<E, R> result;
         try {

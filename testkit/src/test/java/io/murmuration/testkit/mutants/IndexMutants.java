@@ -82,7 +82,7 @@ final class IndexMutants {
                         .withFaults(TABLES + "LOSS")
                         .caughtBy("LAW"),
                 Mutant.of("deleted sender overwrites its successor", SOURCE, "a new entity loses its data")
-                        .patch("machine/EntityFold.java", "result = sparing(successor, rows, result);", "")
+                        .patch("machine/EntityFold.java", "folded = sparing(successor, rows, result());", "")
                         .withFaults(TABLES + "LOSS")
                         .caughtBy("LAW")
                         .from(4),
