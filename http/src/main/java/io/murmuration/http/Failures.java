@@ -117,6 +117,12 @@ final class Failures {
                 return Problem.of(Code.INVALID, Outcome.REJECTED, call);
             }
             RefusalCause cause = RefusalCause.of(rejected.reason());
+            if (cause == RefusalCause.REPLY_TOO_LARGE) {
+                return Problem.of(
+                        Code.INVALID,
+                        Outcome.REJECTED,
+                        "The command changed nothing, because its reply would exceed 128 KiB. Ask for less.");
+            }
             return cause.isOfRange()
                     ? invalidRange(cause, Outcome.REJECTED)
                     : Problem.of(Code.FAILED, Outcome.REJECTED, "The command failed and changed nothing." + SEE_LOG);

@@ -40,6 +40,8 @@ final class AtomicCommandsTest {
 
     record Exceed(String key, String limit) implements Command<Void> {}
 
+    record Drain(String key) implements Command<String> {}
+
     record Endless(String seat) implements Query<String> {}
 
     record Scan(String key, String partition) implements Query<Integer> {}
@@ -71,6 +73,12 @@ final class AtomicCommandsTest {
                     "excesses",
                     Entities.startingFrom(0, Exceed.class, Exceed::key)
                             .onRows(Exceed.class, AtomicCommandsTest::exceed))
+            .kind(
+                    "queues",
+                    Entities.startingFrom(0, Drain.class, Drain::key).onRows(Drain.class, (count, rows, drain, meta) -> {
+                        rows.call(new Take(drain.key(), "worker"));
+                        return Applied.of(count + 1, "x".repeat(140_000));
+                    }))
             .publishing(String.class, Duration.ofDays(1), 1 << 24)
             .kind(
                     "bookings",
@@ -147,6 +155,17 @@ final class AtomicCommandsTest {
         Changed changed = join(GROUP.watch(before + 1).runWith(Sink.head(), TestNode.NODE.system()));
         assertThat(changed.command()).isEqualTo(book);
         assertThat(changed.meta().caller()).contains("ann");
+    }
+
+    @Test
+    void aReplyThatIsTooLargeIsABadRequestAndChangesNothing() throws IOException {
+        try (HttpServer server = TestNode.empty(SHARDS, "").command(Drain.class).bind()) {
+            Wire.Reply reply = Wire.post(server.port(), "/drain", "{\"key\":\"queue/A\"}");
+
+            assertThat(reply.status()).isEqualTo(400);
+            assertThat(reply.body()).contains("its reply would exceed 128 KiB");
+        }
+        assertThat(join(SHARDS.query(new Holder("queue/A"), LONG))).isEmpty();
     }
 
     @Test

@@ -76,7 +76,7 @@ final class ManagedMutants {
                         .withJobs("UNRELIABLE_RECEIVER")
                         .caughtBy("EFFECT_DELIVERED"),
                 Mutant.of("a dry run ignores the backlog", "effects", "the backlog is unbounded")
-                        .patch("core/apply/leader/Admission.java", "refusal = backlog.check(next, change);", "")
+                        .patch("core/apply/leader/Admission.java", "backlog.check(next, change)", "null")
                         .withJobs("UNRELIABLE_RECEIVER")
                         .caughtBy("BACKLOG_BOUND"),
                 Mutant.of("a received command has no headroom", "effects", "two full groups wait for each other")
@@ -86,7 +86,7 @@ final class ManagedMutants {
                                 "limit.effects(),")
                         .caughtByUnitTest(RELAYED + "aReceivedCommandMayUseTwiceTheBacklog"),
                 Mutant.of("a dry run ignores what is sent", "effects", "a sent command can never be logged")
-                        .patch("core/apply/leader/Admission.java", "refusal = checkSent(change);", "")
+                        .patch("core/apply/leader/Admission.java", "-> checkSent(next, change)", "-> null")
                         .caughtByUnitTest(RELAYED + "refusesACallersCommandThatSendsTooMuchButDropsNoTimer"),
                 Mutant.of("an unavailable receiver is not probed", "effects", "a storm of requests")
                         .patch(RECEIVERS, "receiver.pauses > 0 ? 1 : limits.concurrency()", "limits.concurrency()")

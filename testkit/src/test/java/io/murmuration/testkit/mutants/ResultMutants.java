@@ -11,7 +11,7 @@ final class ResultMutants {
     private static final String WRITER = "core/apply/result/ResultWriter.java";
     private static final String READER = "core/apply/result/ResultReader.java";
     private static final String MAILBOX = "sharding/shard/MailboxChange.java";
-    private static final String ADMISSION = "core/apply/leader/Admission.java";
+    private static final String REPLY_CHECK = "core/apply/leader/ReplyCheck.java";
     private static final String REPLY_TEST = "io.murmuration.testkit.sim.node.ReplyLimitTest#";
     private static final String SCHEMA_TEST = "io.murmuration.testkit.sim.node.StoredSchemaTest#";
 
@@ -57,14 +57,14 @@ final class ResultMutants {
                         .withFaults(DICE + "LOSS")
                         .caughtBy("LOGGED_RESULT", "SAME_STATE"),
                 Mutant.of("command with a lost reply applied", SOURCE, "claimed jobs reach no worker")
-                        .patch(ADMISSION, "if (oversized == null", "if (oversized == null || oversized != null")
+                        .patch(REPLY_CHECK, "if (oversized == null", "if (oversized == null || oversized != null")
                         .caughtByUnitTest(
                                 "io.murmuration.testkit.LargeRepliesTest#aSimulatedGroupRefusesEachSuchCommand"),
                 Mutant.of("any reply of the entity's type exempt", SOURCE, "the former contents are lost")
-                        .patch(ADMISSION, "return entity != null", "return entity != null || entity != null")
+                        .patch(REPLY_CHECK, "return entity != null", "return entity != null || entity != null")
                         .caughtByUnitTest(REPLY_TEST + "aCommandWhoseReplyWouldBeLostChangesNothing"),
                 Mutant.of("large reply refused at level 7", SOURCE, "the outcome depends on the leader's release")
-                        .patch(ADMISSION, "|| !state.rules().boundsReplies()", "")
+                        .patch(REPLY_CHECK, "|| !state.rules().boundsReplies()", "")
                         .caughtByUnitTest(REPLY_TEST + "aGroupAppliesSuchCommandsUntilItActivatesLevel8"),
                 Mutant.of("result lacks a cancellation", SOURCE, "a cancelled timer fires")
                         .patch(WRITER, "out.number(Operations.CANCEL).text(action.key());", "")
@@ -72,7 +72,7 @@ final class ResultMutants {
                         .caughtBy("MANAGED_STATE", "TIMER_ONCE")
                         .from(2),
                 Mutant.of("command overtakes an upgrade", SOURCE, "it folds a state of the old version")
-                        .patch("core/apply/leader/SpeculativeState.java", "upgrades.refusal(next.command())", "null")
+                        .patch("core/apply/leader/Admission.java", "upgrades.refusal(Objects.requireNonNull(next.command()))", "null")
                         .withFaults(DICE + "UPGRADE")
                         .caughtBy("MACHINE_VERSION")
                         .from(9),

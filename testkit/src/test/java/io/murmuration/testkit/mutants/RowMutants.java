@@ -40,7 +40,7 @@ final class RowMutants {
                         .withEntities("CRASH")
                         .caughtBy("MANAGED_STATE", "TABLE_INTACT", "KEY_ONCE", "SAME_STATE", "LOGGED_RESULT"),
                 Mutant.of("key rows dropped despite refusal", SOURCE, "a retry is applied twice")
-                        .patch("core/apply/leader/SpeculativeState.java", "keyBytesMax > 0", "keyBytesMax < 0")
+                        .patch("core/apply/leader/Admission.java", "bytesMax <= 0", "bytesMax >= 0")
                         .withEntities("LOSS")
                         .caughtBy("KEY_ONCE")
                         .from(10),

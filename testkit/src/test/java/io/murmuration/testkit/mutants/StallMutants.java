@@ -64,7 +64,7 @@ final class StallMutants {
                         .caughtByUnitTest(
                                 detector + "busyActorsHideNeitherADiskThatHangsNorEntriesThatAreNeverApplied"),
                 Mutant.of("unfinished fold repeated", "stalls", "one command occupies each leader in turn")
-                        .patch("core/apply/leader/SpeculativeState.java", "unfinished.refusal(next, state)", "null")
+                        .patch("core/apply/leader/Admission.java", "unfinished.refusal(next, state)", "null")
                         .caughtByUnitTest(unfinished + "anOverdueCommandIsRefusedUntilItsReportExpires"),
                 Mutant.of("slow dry run forgotten", "stalls", "a slow timer rotates the leadership for ever")
                         .patch("actor/FoldTimer.java", "if (ended.dryRun())", "if (false)")

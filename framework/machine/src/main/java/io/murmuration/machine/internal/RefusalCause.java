@@ -8,9 +8,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why the framework has refused a request. Only the text of a failure reaches another node, so the released sentences
- * are a wire format, which this class parses. A pattern matches from the first character on, including the exception's
- * class, so a sentence that a key or another exception quotes has no effect.
+ * Why the framework has refused a request. Only the text of a failure reaches another node, an idempotency key's row or
+ * an export, so that text carries the cause.
+ *
+ * <p>A new cause has no pattern. Its {@link #reason} begins with its name as a code, and the sentence after that may
+ * change freely. The name is stored, so it must not change.
+ *
+ * <p>The causes with patterns are those that releases up to 0.5.0 send and recognize without a code, so their sentences
+ * are a wire format. A code or pattern matches from the first character on, including the exception's class, so a text
+ * that a key or another exception quotes has no effect.
  */
 public enum RefusalCause {
     LIMIT_TOO_LOW(
@@ -37,7 +43,8 @@ public enum RefusalCause {
     UPGRADE_PENDING("\\S+, the leader of group \\S+, or another member cannot decode .* "
             + quote("Recording its caller also needs feature level 7.") + ".*"),
     NONE_SET_ASIDE(quote(Refusals.NONE_SET_ASIDE)),
-    /** Any other failure, including those of the application. */
+    REPLY_TOO_LARGE,
+    /** Any other failure, including those of the application and the codes of a later release. */
     OTHER;
 
     private static final Pattern BROKEN_INDEX = Pattern.compile(
@@ -52,9 +59,28 @@ public enum RefusalCause {
                     + "|Its entity, rows, timers, effects and events exceed [\\d,]+ bytes\\.)"));
 
     private final Pattern pattern;
+    private final boolean coded;
 
     RefusalCause(String... forms) {
-        this.pattern = Pattern.compile(String.join("|", forms), Pattern.DOTALL);
+        this.coded = forms.length == 0;
+        this.pattern = Pattern.compile(coded ? quote(code()) + ".*" : String.join("|", forms), Pattern.DOTALL);
+    }
+
+    private String code() {
+        return "[" + name() + "] ";
+    }
+
+    /** Whether this cause is sent as a code, and not recognized by a released sentence. */
+    public boolean hasCode() {
+        return coded;
+    }
+
+    /** The text of a refusal that has a code. */
+    public String reason(String sentence) {
+        if (!coded) {
+            throw new IllegalStateException("Released nodes recognize " + this + " only by its sentence.");
+        }
+        return code() + sentence;
     }
 
     /** Classifies the reason that a node has reported, or the {@code toString} of an exception. */
@@ -94,6 +120,7 @@ public enum RefusalCause {
                     INCOMPATIBLE_RELEASE,
                     UPGRADE_PENDING,
                     NONE_SET_ASIDE,
+                    REPLY_TOO_LARGE,
                     OTHER -> false;
         };
     }

@@ -1,5 +1,6 @@
 package io.murmuration.core.apply.leader;
 
+import java.util.List;
 import io.murmuration.core.apply.ActionMeter;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
@@ -24,8 +25,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a change against every limit, before the leader logs its entry. The limits depend on this node's memory and
- * release, so a committed entry never meets them. Not thread-safe; on the hot path.
+ * Decides whether the leader logs a command, by two ordered lists of checks: one before its fold, and one after it. The
+ * first refusal counts. The limits depend on this node's memory and release, so a committed entry never meets them.
+ *
+ * <p>A new limit is a check, an entry in one of the lists, and a row in {@link FailureCause}. Not thread-safe; on the
+ * hot path.
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class Admission {
@@ -36,21 +40,94 @@ final class Admission {
     private final SentCommands sent;
     private final GrowthCheck growth;
     private final DiskCheck disk;
-    private final BacklogCheck backlog;
+    private final List<BeforeFold> beforeFold;
+    private final List<AfterFold> afterFold;
+
+    /**
+     * What the checks need besides the state, and changes between dry runs.
+     *
+     * @param keyBytesMax the size at which new idempotency keys are refused, or 0
+     */
+    record Conditions(long keyBytesMax, ReleaseGuard releases) {}
+
+    /** Returns null to admit the command. */
+    @FunctionalInterface
+    private interface BeforeFold {
+        @Nullable
+        Refusal check(PreparedEntry next, Conditions conditions);
+    }
+
+    /** Returns null to admit the change. */
+    @FunctionalInterface
+    private interface AfterFold {
+        @Nullable
+        Refusal check(PreparedEntry next, Change change, Conditions conditions);
+    }
 
     /** The state is the speculative one, before each change. */
-    Admission(AppliedState<?> state, SentCommands sent, GrowthCheck growth, DiskCheck disk) {
+    Admission(
+            AppliedState<?> state,
+            SentCommands sent,
+            GrowthCheck growth,
+            DiskCheck disk,
+            Upgrades upgrades,
+            UnfinishedFolds unfinished) {
         this.state = state;
         this.blueprint = state.blueprint();
         this.sent = sent;
         this.growth = growth;
         this.disk = disk;
-        this.backlog = new BacklogCheck(state, sent);
+        ResultPartitions partitions = new ResultPartitions(blueprint.machine(), sent, blueprint.codec());
+        ReplyCheck replies = new ReplyCheck(state, sent);
+        BacklogCheck backlog = new BacklogCheck(state, sent);
+        this.beforeFold = List.of(
+                (next, conditions) -> checkKey(next.keyed(), conditions.keyBytesMax()),
+                (next, conditions) -> upgrades.refusal(Objects.requireNonNull(next.command())),
+                (next, conditions) -> unfinished.refusal(next, state),
+                (next, conditions) -> partitions.check(next, state));
+        this.afterFold = List.of(
+                // First, because a retry after a temporary refusal would only meet this one.
+                (next, change, conditions) -> replies.check(next, change),
+                (next, change, conditions) -> isProposed(next) ? null : checkResult(next, change),
+                (next, change, conditions) -> isProposed(next) ? growth.checkCommand(state, next.keyed(), change) : null,
+                (next, change, conditions) -> checkSent(next, change),
+                (next, change, conditions) -> backlog.check(next, change),
+                (next, change, conditions) -> isProposed(next) ? null : growth.checkWork(state, next, change),
+                (next, change, conditions) -> disk.check(next, change),
+                (next, change, conditions) -> checkFormats(next, change),
+                (next, change, conditions) -> conditions.releases().check(next, change));
     }
 
-    /** Refuses an idempotency key that would make the group drop another early. This needs no fold. */
+    /** Returns why an entry's command must not be folded, or null. */
     @Nullable
-    Refusal checkKey(KeyedCommand keyed, long bytesMax) {
+    Refusal checkCommand(PreparedEntry next, Conditions conditions) {
+        Refusal refusal = null;
+        for (int at = 0; refusal == null && at < beforeFold.size(); at++) {
+            refusal = beforeFold.get(at).check(next, conditions);
+        }
+        return refusal;
+    }
+
+    /** Returns why the result of its fold must not be logged, or null. */
+    @Nullable
+    Refusal checkChange(PreparedEntry next, Change change, Conditions conditions) {
+        Refusal refusal = null;
+        for (int at = 0; refusal == null && at < afterFold.size(); at++) {
+            refusal = afterFold.get(at).check(next, change, conditions);
+        }
+        return refusal;
+    }
+
+    /** Whether a caller or another shard has sent the command, unlike that of a timer or an effect's result. */
+    private static boolean isProposed(PreparedEntry next) {
+        return next.payload() instanceof Payload.Proposed;
+    }
+
+    /** Refuses an idempotency key that would make the group drop another early. */
+    private @Nullable Refusal checkKey(@Nullable KeyedCommand keyed, long bytesMax) {
+        if (keyed == null || bytesMax <= 0) {
+            return null;
+        }
         IdempotencyKeys keys = state.managed().keys;
         long bytes =
                 keyed.retained().stream().mapToLong(IdempotencyKeys::sizeOf).sum();
@@ -64,31 +141,6 @@ final class Admission {
                         "The command was not applied, because the group retains %,d idempotency keys and has no"
                                 + " room for another. Retry when older keys have expired, or change retainingKeys.",
                         keys.count()));
-    }
-
-    /** Returns the first limit that a change exceeds, or null. */
-    @Nullable
-    Refusal check(PreparedEntry next, Change change) {
-        boolean proposed = next.payload() instanceof Payload.Proposed;
-        // First, because a retry after a temporary refusal would only meet this one.
-        Refusal refusal = proposed ? checkReply(next, change) : checkResult(next, change);
-        if (refusal == null && proposed) {
-            refusal = growth.checkCommand(state, next.keyed(), change);
-        }
-        // A timer that cannot be set aside would be lost.
-        if (refusal == null && (next.timer() == null || state.rules().holdsTimers())) {
-            refusal = checkSent(change);
-        }
-        if (refusal == null) {
-            refusal = backlog.check(next, change);
-        }
-        if (refusal == null && !proposed) {
-            refusal = growth.checkWork(state, next, change);
-        }
-        if (refusal == null) {
-            refusal = disk.check(next, change);
-        }
-        return refusal == null ? checkFormats(next, change) : refusal;
     }
 
     /** Returns why the next rows of an index cannot be built, or null. */
@@ -108,33 +160,7 @@ final class Admission {
         }
     }
 
-    /** The command would take effect, and its caller would lose what the reply holds, such as claimed jobs. */
-    private @Nullable Refusal checkReply(PreparedEntry next, Change change) {
-        String oversized = change.oversizedReply();
-        if (oversized == null
-                || !state.rules().boundsReplies()
-                || !state.logsResults()
-                || repliesWithEntity(change)
-                || Origin.of(next, sent, blueprint.codec()) != Origin.CALLER) {
-            return null;
-        }
-        String why = "The command was not applied, because its caller would not get the reply. " + oversized;
-        String command = change.fold().command().getClass().getName();
-        return new Refusal(FailureCause.REPLY_TOO_LARGE, why, command, Refusals.ofSize(why), "");
-    }
-
-    /** Such a reply loses nothing, and a refusal would block every command of an entity that has grown. */
-    private static boolean repliesWithEntity(Change change) {
-        RowTable table = Objects.requireNonNull(change.fold().table());
-        // A fold stores its own entity last.
-        RowTable.Write last = table.writeAt(change.meta().index());
-        Object entity = last == null ? null : last.entity();
-        return entity != null
-                && table.isUnchanged(
-                        entity, Objects.requireNonNull(change.fold().result().reply()));
-    }
-
-    /** No caller would learn that the framework has rejected the command. */
+    /** Refuses a timer or an effect's result with an invalid key, because no caller would see its rejection. */
     private @Nullable Refusal checkResult(PreparedEntry next, Change change) {
         if (!state.rules().keepsWork() || !InvalidKeys.isRefusal(change.fold().result())) {
             return null;
@@ -146,7 +172,10 @@ final class Admission {
         return new Refusal(FailureCause.INVALID_KEY, why, change.command().manifest(), Refusals.of(why), "");
     }
 
-    private @Nullable Refusal checkSent(Change change) {
+    private @Nullable Refusal checkSent(PreparedEntry next, Change change) {
+        if (next.timer() != null && !state.rules().holdsTimers()) {
+            return null; // A timer that cannot be set aside would be lost.
+        }
         String why = sent.whyTooLarge(change.actions(), blueprint.codec());
         return why == null ? null : new Refusal(FailureCause.SENT_TOO_LARGE, why, "", new SentTooLarge(why), "");
     }

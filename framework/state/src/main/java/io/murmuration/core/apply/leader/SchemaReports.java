@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges {@link SchemaReport}s. A member sends its own when it is asked, and repeats it while it has a stale index.
- * Reports only prompt entries, so one that is late, doubled or lost costs time or another build. A drop counts a report
- * for three seconds, even if its sender is rolled back meanwhile. Not thread-safe.
+ * A report changes no state; the leader may log an entry in response. A late, lost or repeated report can therefore
+ * only delay an index build, or repeat it. The leader drops an index on the basis of reports that are up to three
+ * seconds old, even if a sender has been rolled back meanwhile. Not thread-safe.
  */
 final class SchemaReports {
     static final long REPEAT_NANOS = 1_000_000_000;

@@ -37,7 +37,6 @@ final class SpeculativeState {
     private final EntryApplier applier;
     private final GrowthCheck growth;
     private final Admission admission;
-    private final ResultPartitions partitions;
     private final ActionMeter meter;
     private final ResultWriter results;
     private final Upgrades upgrades;
@@ -45,7 +44,7 @@ final class SpeculativeState {
     private final LeaderPort port;
     private byte @Nullable [] result;
 
-    /** The warning of the current fold, which matters only if nobody gets its rejection. */
+    /** The warning that the current fold's rejection has discarded rows. It is logged only if no sender gets an answer. */
     private @Nullable String rollback;
 
     private long repliesEvictedAt = -REPLY_BYTES_MAX;
@@ -69,13 +68,11 @@ final class SpeculativeState {
         this.applier = new EntryApplier(copy, command -> 0);
         this.growth = new GrowthCheck(room, copy.blueprint().machine().options());
         this.disk = new DiskCheck(copy);
-        this.admission = new Admission(copy, sent, growth, disk);
-        this.partitions = new ResultPartitions(
-                copy.blueprint().machine(), sent, copy.blueprint().codec());
         this.meter = new ActionMeter(copy, room);
         copy.evaluator().meterWith(meter);
         this.results = new ResultWriter(copy);
         this.upgrades = new Upgrades(copy, results);
+        this.admission = new Admission(copy, sent, growth, disk, upgrades, unfinished);
         this.unfinished = unfinished;
         this.port = port;
     }
@@ -89,15 +86,16 @@ final class SpeculativeState {
     Decision advance(Entry entry, long keyBytesMax, ReleaseGuard releases) {
         evictReplies();
         PreparedEntry next = PreparedEntry.of(entry, state);
+        Admission.Conditions conditions = new Admission.Conditions(keyBytesMax, releases);
         Refusal refusal;
         try {
-            refusal = applyIfAdmitted(next, keyBytesMax, releases);
+            refusal = applyIfAdmitted(next, conditions);
         } catch (FoldFailed failure) {
             refusal = admission.refusalOf(next, failure);
             releases.postponeIfOfNewTable(refusal);
         }
         if (refusal != null && decidesResults() && admission.answersWith(next, refusal)) {
-            refusal = refuseRequest(next, refusal.why(), releases);
+            refusal = refuseRequest(next, refusal.why(), conditions);
         }
         if (refusal == null) {
             return null;
@@ -169,22 +167,18 @@ final class SpeculativeState {
         return written == null ? payload : new Payload.Evaluated(payload, written.bytes());
     }
 
-    private @Nullable Refusal applyIfAdmitted(PreparedEntry next, long keyBytesMax, ReleaseGuard releases) {
+    private @Nullable Refusal applyIfAdmitted(PreparedEntry next, Admission.Conditions conditions) {
         if (next.command() == null) {
             apply(next, null);
             return null;
         }
-        Refusal refusal =
-                next.keyed() != null && keyBytesMax > 0 ? admission.checkKey(next.keyed(), keyBytesMax) : null;
-        refusal = refusal == null ? upgrades.refusal(next.command()) : refusal;
-        refusal = refusal == null ? unfinished.refusal(next, state) : refusal;
-        refusal = refusal == null ? partitions.check(next, state) : refusal;
+        Refusal refusal = admission.checkCommand(next, conditions);
         if (refusal != null) {
             return refusal;
         }
         disk.beforeFold();
         rollback = null;
-        return admit(next, state.evaluator().evaluate(next), releases);
+        return admit(next, state.evaluator().evaluate(next), conditions);
     }
 
     /** Whether no replica evaluates a command again. The test kit's only replica applies the kept change. */
@@ -193,22 +187,21 @@ final class SpeculativeState {
     }
 
     /** Applies a result that only sends the refusal. Returns why even that is not admitted, or null. */
-    private @Nullable Refusal refuseRequest(PreparedEntry next, String why, ReleaseGuard releases) {
+    private @Nullable Refusal refuseRequest(PreparedEntry next, String why, Admission.Conditions conditions) {
         meter.refused(next.index());
         disk.beforeFold();
         try {
             return admit(
                     next,
                     state.evaluator().evaluateRefusing(next, Objects.requireNonNull(next.command()), why),
-                    releases);
+                    conditions);
         } catch (FoldFailed failure) {
             return admission.refusalOf(next, failure);
         }
     }
 
-    private @Nullable Refusal admit(PreparedEntry next, Change change, ReleaseGuard releases) {
-        Refusal refusal = admission.check(next, change);
-        refusal = refusal == null ? releases.check(next, change) : refusal;
+    private @Nullable Refusal admit(PreparedEntry next, Change change, Admission.Conditions conditions) {
+        Refusal refusal = admission.checkChange(next, change, conditions);
         if (refusal == null) {
             if (rollback != null && !isAnswered(next, change.fold().command())) {
                 port.warn(rollback);
