@@ -1,5 +1,6 @@
 package io.murmuration.codec;
 
+import java.util.SortedMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -52,11 +53,11 @@ class CodecDecodingTest {
     private static ActorSystem<Void> writer;
     private static ActorSystem<Void> reader;
 
-    record Prices(TreeMap<String, Integer> byKey) implements Command<Long> {}
+    record Prices(SortedMap<String, Integer> byKey) implements Command<Long> {}
 
-    public record InPekkoCbor(TreeMap<String, Integer> byKey) implements Command<Long> {}
+    public record InPekkoCbor(SortedMap<String, Integer> byKey) implements Command<Long> {}
 
-    public record InPekkoJson(TreeMap<String, Integer> byKey) implements Command<Long> {}
+    public record InPekkoJson(SortedMap<String, Integer> byKey) implements Command<Long> {}
 
     record Large(Map<String, BigInteger> numbers, String text, List<Large> parts) implements Command<Long> {}
 
@@ -85,7 +86,7 @@ class CodecDecodingTest {
     }
 
     /** Keys as applications form them, which differ in a few characters after a common prefix. */
-    private static List<TreeMap<String, Integer>> families() {
+    private static List<SortedMap<String, Integer>> families() {
         Random random = new Random(SEED);
         int year = random.nextInt(2000, 2100);
         String tenant = new UUID(random.nextLong(), random.nextLong()).toString();
@@ -100,9 +101,9 @@ class CodecDecodingTest {
                 n -> "10.%d.%d.%d".formatted(year % 256, n / 256, n % 256),
                 n -> "\0".repeat(n % 16) + n / 16,
                 n -> new UUID(random.nextLong(), random.nextLong()).toString());
-        List<TreeMap<String, Integer>> families = new ArrayList<>();
+        List<SortedMap<String, Integer>> families = new ArrayList<>();
         for (IntFunction<String> form : forms) {
-            TreeMap<String, Integer> family = new TreeMap<>();
+            SortedMap<String, Integer> family = new TreeMap<>();
             for (int n = 0; n < KEYS; n++) {
                 family.put(form.apply(n), n);
             }
@@ -111,10 +112,10 @@ class CodecDecodingTest {
         return families;
     }
 
-    private static <C> void assertSmallMapsDecode(Class<C> type, Function<TreeMap<String, Integer>, C> command) {
+    private static <C> void assertSmallMapsDecode(Class<C> type, Function<SortedMap<String, Integer>, C> command) {
         Codec writing = codec(writer, 0L, type);
         Codec reading = codec(reader, 0L, type);
-        for (TreeMap<String, Integer> family : families()) {
+        for (SortedMap<String, Integer> family : families()) {
             List<String> keys = List.copyOf(family.keySet());
             for (int at = 0; at + 20 < keys.size(); at += 20) {
                 C value = command.apply(new TreeMap<>(family.subMap(keys.get(at), keys.get(at + 20))));
@@ -144,7 +145,7 @@ class CodecDecodingTest {
         Prices empty = new Prices(new TreeMap<>());
         Codec writing = codec(writer, empty, Prices.class);
         Codec reading = codec(reader, empty, Prices.class);
-        for (TreeMap<String, Integer> family : families()) {
+        for (SortedMap<String, Integer> family : families()) {
             EncodedState snapshot = writing.encodeState(new Prices(family), Long.MAX_VALUE);
 
             assertThat(reading.decodeState(snapshot)).isEqualTo(new Prices(family));
@@ -156,7 +157,7 @@ class CodecDecodingTest {
         Codec codec = codec(writer, new Prices(new TreeMap<>()), Prices.class);
         ValueJson json = ValueJson.of(codec);
         ObjectMapper cbor = new ObjectMapper(Parsers.cbor());
-        for (TreeMap<String, Integer> family : families()) {
+        for (SortedMap<String, Integer> family : families()) {
             Prices value = new Prices(family);
             Encoded stored = codec.encode(value);
 
