@@ -98,6 +98,8 @@ final class ArchitectureTest {
             .definedBy(CODEC)
             .layer("table")
             .definedBy(ACTOR + ".table")
+            .layer("disk")
+            .definedBy(ACTOR + ".disk")
             .layer("driver")
             .definedBy(ACTOR + ".driver")
             .layer("format")
@@ -136,8 +138,10 @@ final class ArchitectureTest {
             .mayOnlyAccessLayers("cbor")
             .whereLayer("messages")
             .mayOnlyAccessLayers("memory", "dispatch", "table")
+            .whereLayer("disk")
+            .mayOnlyAccessLayers("memory", "messages")
             .whereLayer("driver")
-            .mayOnlyAccessLayers("memory", "table", "messages")
+            .mayOnlyAccessLayers("memory", "disk", "table", "messages")
             .whereLayer("format")
             .mayOnlyAccessLayers("table", "messages")
             .whereLayer("transport")
@@ -164,7 +168,7 @@ final class ArchitectureTest {
                     "wait",
                     "metrics")
             .whereLayer("replica")
-            .mayOnlyAccessLayers("memory", "dispatch", "table", "messages", "driver", "format", "transport", "metrics")
+            .mayOnlyAccessLayers("memory", "disk", "dispatch", "table", "messages", "driver", "format", "transport", "metrics")
             .whereLayer("group")
             .mayOnlyAccessLayers(
                     "memory",
@@ -183,7 +187,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule driversUseNeitherPekkoNorAClock = noClasses()
             .that()
-            .resideInAnyPackage(ACTOR + ".driver", ACTOR + ".table", ACTOR + ".wait")
+            .resideInAnyPackage(ACTOR + ".driver", ACTOR + ".disk", ACTOR + ".table", ACTOR + ".wait")
             .should()
             .dependOnClassesThat(resideInAnyPackage("org.apache.pekko..", "scala..", "com.typesafe.."))
             .orShould()

@@ -14,7 +14,7 @@ import io.murmuration.data.archive.DamagedFile;
 import io.murmuration.data.archive.Interval;
 import io.murmuration.data.archive.LogReplay;
 import io.murmuration.machine.Action;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.sharding.shard.Mail;
 import io.murmuration.tool.cli.Output;
 import java.io.Closeable;
@@ -181,7 +181,7 @@ final class DeliveredEffects implements Closeable {
     private static boolean isSentCommand(ManagedState.Effect effect, Payload.EffectCompleted completed) {
         String type = effect.value().manifest();
         return Mail.isEnvelope(type)
-                || Carrier.isNamedIn(type)
+                || RequestOrAnswer.isNamedIn(type)
                 || effect.value().equals(completed.result());
     }
 

@@ -100,7 +100,7 @@ final class FeedEnd {
             shard.feed = new FeedLoader(new FeedOffset(1, shard.id.getLeastSignificantBits()), shard::add);
             warnings.accept("Entities move to other shards, so all events are dropped, and the feed restarts empty."
                     + " Consumers must start from the state, or from the oldest event.");
-        } else if (beginsHistory && shard.start.featureLevel() >= FeatureLevel.KEPT_WORK) {
+        } else if (beginsHistory && shard.start.featureLevel() >= FeatureLevel.LOGGED_RESULTS) {
             // A member with 0.4.0 would not take this for the start.
             shard.feed = new FeedLoader(new FeedOffset(0, shard.id.getLeastSignificantBits()), shard::add);
         } else {

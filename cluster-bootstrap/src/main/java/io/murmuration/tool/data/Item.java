@@ -58,7 +58,7 @@ sealed interface Item {
         static final int LEVEL_MIN = FeatureLevel.CHECKED_REPLAY;
 
         /** The lowest level that has a description. */
-        static final int LEVEL_DESCRIBED = FeatureLevel.KEPT_WORK;
+        static final int LEVEL_DESCRIBED = FeatureLevel.LOGGED_RESULTS;
 
         static Shard empty(int version, int featureLevel) {
             return new Shard(new EntryId(1, 1), 0, 0, version, ManagedState.Retention.INITIAL, featureLevel);

@@ -153,7 +153,7 @@ final class DataMoveTest extends DataFiles {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.CHECKED_REPLAY, FeatureLevel.KEPT_WORK})
+    @ValueSource(ints = {FeatureLevel.CHECKED_REPLAY, FeatureLevel.LOGGED_RESULTS})
     void anImportKeepsTheFeatureLevel(int level) throws IOException {
         FoldedService service = new FoldedService(APPLICATION, layout(0), new Random(1), level);
         service.ask(0, null, new Purses.Later("ann", "due", 0));

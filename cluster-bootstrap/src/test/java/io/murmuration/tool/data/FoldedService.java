@@ -74,7 +74,7 @@ final class FoldedService {
                     : application.machine;
             shards.add(start(machine, new UUID(random.nextLong(), 1), level));
             fold(shard, new Payload.NoOp());
-            if (application.hasEntities() && level >= FeatureLevel.KEPT_WORK) {
+            if (application.hasEntities() && level >= FeatureLevel.LOGGED_RESULTS) {
                 fold(
                         shard,
                         new Payload.SchemaChanged(

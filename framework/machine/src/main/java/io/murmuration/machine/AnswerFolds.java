@@ -1,6 +1,6 @@
 package io.murmuration.machine;
 
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.Incarnations;
@@ -28,7 +28,7 @@ final class AnswerFolds {
         Fold<Entities<E>, Response<?, ?>, Void> responses = AnswerFolds::answer;
         machine.on((Class) Request.class, (Fold) requests)
                 .on((Class) Response.class, (Fold) responses)
-                .emitting(Carrier.class);
+                .emitting(RequestOrAnswer.class);
     }
 
     /** Applies a requested command, and sends its answer in the same step. */

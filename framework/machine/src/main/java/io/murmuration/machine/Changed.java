@@ -1,6 +1,6 @@
 package io.murmuration.machine;
 
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Request;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,7 +44,7 @@ public record Changed(Meta meta, Command<?> command, Outcome outcome) {
      * @since 0.4.0
      */
     public Optional<Command<?>> requested() {
-        return Carrier.in(command) instanceof Request<?> request
+        return RequestOrAnswer.in(command) instanceof Request<?> request
                 ? Optional.of((Command<?>) request.command())
                 : Optional.empty();
     }

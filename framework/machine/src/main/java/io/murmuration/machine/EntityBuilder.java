@@ -1,7 +1,7 @@
 package io.murmuration.machine;
 
 import io.murmuration.machine.internal.CallTargets;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.IndexSpec;
 import io.murmuration.machine.internal.KeyedQuery;
 import io.murmuration.machine.internal.Kind;
@@ -500,7 +500,7 @@ public final class EntityBuilder<E> {
                             "No kind has a fold for " + type.getSimpleName()
                                     + ", so it cannot be answered. Add its .kind(...)."));
             AnswerFolds.addTo(whole, Map.copyOf(folds));
-            families.add(Carrier.class);
+            families.add(RequestOrAnswer.class);
         }
         return whole.coveringAll(families);
     }

@@ -10,14 +10,14 @@ import org.junit.jupiter.api.Test;
 class DeprecatedSpiTest {
     record Reset() implements Command<Void> {}
 
-    record Carrier(String receiver, Reset command) implements Relayed<Reset>, Command<Void> {}
+    record RequestOrAnswer(String receiver, Reset command) implements Relayed<Reset>, Command<Void> {}
 
     @Test
     void theMethodsDelegate() {
         StateMachine<Long> machine = StateMachine.startingFrom(1L)
                 .on(Reset.class, (count, reset, meta) -> Applied.of(0L))
-                .on(Carrier.class, (count, carrier, meta) -> Applied.of(count))
-                .relaying(Carrier.class, List.of(Reset.class))
+                .on(RequestOrAnswer.class, (count, carrier, meta) -> Applied.of(count))
+                .relaying(RequestOrAnswer.class, List.of(Reset.class))
                 .coveringAll(List.of());
 
         assertThat(machine.relayed()).containsExactly(Reset.class);

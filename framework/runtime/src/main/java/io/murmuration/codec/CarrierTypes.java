@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.Codec;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.Response;
 import java.util.HashMap;
@@ -47,7 +47,7 @@ final class CarrierTypes {
                 .toList();
     }
 
-    JavaType of(Carrier<?> carrier) {
+    JavaType of(RequestOrAnswer<?> carrier) {
         Forms forms = byCommand.get(carrier.commandType());
         if (forms == null) {
             throw new Codec.CodecException(

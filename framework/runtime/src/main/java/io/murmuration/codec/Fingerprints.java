@@ -9,7 +9,7 @@ import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.cbor.ValueHasher;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.hash.Digest;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.spi.Relayed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -133,7 +133,7 @@ final class Fingerprints {
             Traits command = traitsOf(Objects.requireNonNull(relayed.command()));
             return carriers.computeIfAbsent(List.of(type, command.type()), key -> carrying(type, command));
         }
-        if (known == null && value instanceof Carrier<?> carrier) {
+        if (known == null && value instanceof RequestOrAnswer<?> carrier) {
             JavaType generic = types.carriers.of(carrier);
             return carriers.computeIfAbsent(
                     List.of(generic),

@@ -29,7 +29,7 @@ import io.murmuration.core.model.hash.Digest;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.machine.spi.EntityState;
 import java.io.IOException;
@@ -687,7 +687,7 @@ public class GroupCodec implements Codec {
         if (known != null) {
             return known;
         }
-        if (value instanceof Carrier<?> carrier) {
+        if (value instanceof RequestOrAnswer<?> carrier) {
             return new CborEncoder(wrappers.of(carrier), cbor.roundTrip());
         }
         Object content = WrapperForms.contentOf(value);

@@ -4,7 +4,7 @@ import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.cbor.ValueHasher;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.hash.ValueDigests;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.spi.Relayed;
 import java.util.List;
 import java.util.Objects;
@@ -45,7 +45,7 @@ public final class GroupDigests implements ValueDigests {
 
     @Override
     public @Nullable Form ofAction(Object value) {
-        Carrier<?> request = Carrier.in(value);
+        RequestOrAnswer<?> request = RequestOrAnswer.in(value);
         if (request != null) {
             return forms.of(request, value instanceof Relayed<?>);
         }

@@ -11,7 +11,7 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
@@ -113,7 +113,7 @@ final class GroupTypes {
 
     private static List<Class<?>> own(Collection<Class<?>> types) {
         return types.stream()
-                .filter(type -> !Carrier.class.isAssignableFrom(type))
+                .filter(type -> !RequestOrAnswer.class.isAssignableFrom(type))
                 .toList();
     }
 

@@ -8,7 +8,7 @@ import io.murmuration.actor.cbor.Migrations;
 import io.murmuration.codec.cbor.Manifest;
 import io.murmuration.codec.cbor.Migration;
 import io.murmuration.core.model.Codec.CodecException;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -83,7 +83,7 @@ final class Manifests {
     }
 
     private static CborMapping required(String manifest, @Nullable CborMapping form) {
-        if (form == null && Carrier.isNamedIn(manifest)) {
+        if (form == null && RequestOrAnswer.isNamedIn(manifest)) {
             throw new CodecException(
                     "The request or answer " + manifest + " cannot be decoded. Keep the command's onAnswer and the"
                             + " types of its reply and rejection, or add the former name of a renamed class to "

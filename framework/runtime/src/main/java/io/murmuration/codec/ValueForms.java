@@ -8,7 +8,7 @@ import io.murmuration.codec.cbor.ReachableClasses;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.hash.Digest;
 import io.murmuration.core.model.hash.ValueDigests;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.spi.Relayed;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -81,7 +81,7 @@ final class ValueForms {
     }
 
     @Nullable
-    Form of(Carrier<?> carrier, boolean isRelayed) {
+    Form of(RequestOrAnswer<?> carrier, boolean isRelayed) {
         return carriers.get(List.of(isRelayed, types.carriers.of(carrier)));
     }
 
@@ -105,7 +105,7 @@ final class ValueForms {
     private void addAction(JavaType type) {
         boolean isRelayed = type.isTypeOrSubTypeOf(Relayed.class);
         JavaType own = isRelayed ? type.containedType(0) : type;
-        if (own.isTypeOrSubTypeOf(Carrier.class)) {
+        if (own.isTypeOrSubTypeOf(RequestOrAnswer.class)) {
             String label = "the requests or answers of "
                     + own.containedType(0).getRawClass().getSimpleName();
             carriers.put(List.of(isRelayed, own), form("action", label, type));

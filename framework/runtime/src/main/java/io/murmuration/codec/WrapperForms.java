@@ -3,7 +3,7 @@ package io.murmuration.codec;
 import com.fasterxml.jackson.databind.JavaType;
 import io.murmuration.actor.cbor.CborMapping;
 import io.murmuration.actor.cbor.CborSerializer;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.spi.Relayed;
 import io.murmuration.machine.spi.StateWrapper;
 import java.util.Map;
@@ -58,13 +58,13 @@ final class WrapperForms {
                 key -> cbor.form(cbor.mapper().getTypeFactory().constructParametricType(wrapper, content)));
     }
 
-    CborMapping of(Carrier<?> carrier) {
+    CborMapping of(RequestOrAnswer<?> carrier) {
         return of(carriers.of(carrier));
     }
 
     CborMapping of(JavaType wrapper) {
-        return wrapper.isTypeOrSubTypeOf(Carrier.class)
-                ? forms.computeIfAbsent(new Key(Carrier.class, wrapper), key -> cbor.form(wrapper))
+        return wrapper.isTypeOrSubTypeOf(RequestOrAnswer.class)
+                ? forms.computeIfAbsent(new Key(RequestOrAnswer.class, wrapper), key -> cbor.form(wrapper))
                 : of(wrapper.getRawClass(), wrapper.containedType(0));
     }
 }

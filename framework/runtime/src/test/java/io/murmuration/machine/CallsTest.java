@@ -13,7 +13,7 @@ import io.murmuration.machine.ScriptedEntities.Listed;
 import io.murmuration.machine.ScriptedEntities.Other;
 import io.murmuration.machine.ScriptedEntities.Read;
 import io.murmuration.machine.ScriptedEntities.Run;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.InvalidKeys;
@@ -241,7 +241,7 @@ final class CallsTest {
 
     @Test
     void anAnswerWhoseCallIsRejectedIsConsumedWithAWarning() {
-        Carrier<?> response = sentBy(script.apply(sentBy(script.run(ASK))));
+        RequestOrAnswer<?> response = sentBy(script.apply(sentBy(script.run(ASK))));
         assertThatThrownBy(() -> script.deliver(response, calling(ADD, idle(""))))
                 .hasMessage(InvalidKeys.OF_RECEIVER);
         script.warnings.clear();
@@ -255,7 +255,7 @@ final class CallsTest {
 
     @Test
     void theAnswerOfAReplacedSenderKeepsItsCallsAndSparesTheSuccessor() {
-        Carrier<?> response = sentBy(script.apply(sentBy(script.run(ASK))));
+        RequestOrAnswer<?> response = sentBy(script.apply(sentBy(script.run(ASK))));
         script.run(DELETE);
         script.run(BUSY);
 
@@ -278,7 +278,7 @@ final class CallsTest {
 
     @Test
     void theAnswerOfAReplacedSenderWaitsIfOnlyItsCallsCouldBeKept() {
-        Carrier<?> response = sentBy(script.apply(sentBy(script.run(ASK))));
+        RequestOrAnswer<?> response = sentBy(script.apply(sentBy(script.run(ASK))));
         script.run(DELETE);
         script.run(ADD);
         Run debit = new Run("b", ADD);

@@ -8,7 +8,7 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.ScriptedEntities.Body;
 import io.murmuration.machine.ScriptedEntities.Other;
 import io.murmuration.machine.ScriptedEntities.Run;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Response;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ final class DeletedSendersTest {
     private final ScriptedEntities group = new ScriptedEntities();
     private final List<Long> seen = new ArrayList<>();
 
-    private Carrier<?> request(long balance) {
+    private RequestOrAnswer<?> request(long balance) {
         return ScriptedEntities.sentBy(
                 group.run((entity, rows) -> Applied.of(balance).request("k", GRANT)));
     }
@@ -58,7 +58,7 @@ final class DeletedSendersTest {
 
     @Test
     void theFoldNeitherSeesNorChangesASuccessor() {
-        Carrier<?> request = request(1);
+        RequestOrAnswer<?> request = request(1);
         replace();
 
         var result = group.settle(request, (entity, rows) -> {
@@ -81,7 +81,7 @@ final class DeletedSendersTest {
 
     @Test
     void furtherRequestsBelongToTheDeletedSender() {
-        Carrier<?> request = request(1);
+        RequestOrAnswer<?> request = request(1);
         delete();
         Body retry = (entity, rows) -> Applied.of(entity).request("k", GRANT).delete();
         request = ScriptedEntities.sentBy(group.settle(request, retry));
@@ -109,7 +109,7 @@ final class DeletedSendersTest {
 
     @Test
     void aSenderThatItsAnswerBringsBackGetsOnlyItsOwnAnswers() {
-        List<Carrier<?>> requests = new ArrayList<>();
+        List<RequestOrAnswer<?>> requests = new ArrayList<>();
         for (int round = 1; round <= 3; round++) {
             Collections.addAll(requests, request(round), request(round));
             delete();
@@ -117,7 +117,7 @@ final class DeletedSendersTest {
         IntStream.of(2, 0, 4, 3).forEach(at -> group.settle(requests.get(at), this::credit));
         assertThat(group.state.find("a")).contains(1_000L);
         delete();
-        Carrier<?> living = request(9);
+        RequestOrAnswer<?> living = request(9);
         List.of(requests.get(1), living, requests.get(5)).forEach(each -> group.settle(each, this::credit));
 
         assertThat(seen).containsExactly(0L, 0L, 0L, 500L, 0L, 9L, 0L);
@@ -126,7 +126,7 @@ final class DeletedSendersTest {
 
     @Test
     void aDeletionWritesAsMuchForManyRequestsAsForOne() {
-        List<Carrier<?>> requests = new ArrayList<>();
+        List<RequestOrAnswer<?>> requests = new ArrayList<>();
         List<Integer> writes = new ArrayList<>();
         for (int count : new int[] {1, 1_500}) {
             IntStream.range(0, count).forEach(any -> requests.add(request(1)));
@@ -143,7 +143,7 @@ final class DeletedSendersTest {
 
     @Test
     void kindsWithTheSameKeyAreIndependent() {
-        Carrier<?> living = request(1);
+        RequestOrAnswer<?> living = request(1);
         var asked = group.apply(new Other("a", (entity, rows) -> Applied.of(2L).request("k", GRANT)));
         group.apply(new Other("a", (entity, rows) -> Applied.of(entity).delete()));
         group.apply(new Other("a", (entity, rows) -> Applied.of(3L)));
@@ -156,7 +156,7 @@ final class DeletedSendersTest {
 
     @Test
     void aDiscardedRequestIsAnsweredOnceAndSparesTheSuccessor() {
-        Carrier<?> request = request(1);
+        RequestOrAnswer<?> request = request(1);
         replace();
         group.settle(request.answered(Response.Status.DISCARDED, null), this::credit);
         group.settle(request, this::credit);
@@ -168,10 +168,10 @@ final class DeletedSendersTest {
 
     @Test
     void requestsFromLevelSixOrFromNoEntityAreAnsweredToTheKey() {
-        Carrier<?> absent = request(0);
+        RequestOrAnswer<?> absent = request(0);
         group.level = FeatureLevel.CHECKED_REPLAY;
-        Carrier<?> old = request(1);
-        group.level = FeatureLevel.KEPT_WORK;
+        RequestOrAnswer<?> old = request(1);
+        group.level = FeatureLevel.LOGGED_RESULTS;
         replace();
         group.settle(absent, this::credit);
         group.settle(old, this::credit);

@@ -1,7 +1,7 @@
 package io.murmuration.machine;
 
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.spi.EntityState;
@@ -33,7 +33,7 @@ final class ScriptedEntities {
 
     final List<Meta> metas = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
-    int level = FeatureLevel.KEPT_WORK;
+    int level = FeatureLevel.LOGGED_RESULTS;
     boolean dryRun = true;
     int writes;
     Answer<Void> answer;
@@ -85,7 +85,7 @@ final class ScriptedEntities {
             writes += method.getName().equals("with") ? 1 : 0;
             return switch (method.getName()) {
                 case "isDryRun" -> dryRun;
-                case "rules" -> new FoldRules(true, true, level >= FeatureLevel.KEPT_WORK);
+                case "rules" -> new FoldRules(true, true, level >= FeatureLevel.LOGGED_RESULTS);
                 case "warn" -> warnings.add((String) args[0]);
                 case "with", "endingCall" -> observed(Cells.class, method.invoke(target, args));
                 case "slot" -> observed(EntityTable.Slot.class, method.invoke(target, args));
@@ -114,16 +114,16 @@ final class ScriptedEntities {
     }
 
     /** The request or answer that a result begins with. */
-    static Carrier<?> sentBy(Applied<?, ?> result) {
-        return (Carrier<?>) ((Action.Emit) result.actions().get(0)).effect();
+    static RequestOrAnswer<?> sentBy(Applied<?, ?> result) {
+        return (RequestOrAnswer<?>) ((Action.Emit) result.actions().get(0)).effect();
     }
 
     /** Applies a request, and then its answer with the given fold. */
-    Applied<?, ?> settle(Carrier<?> request, Body fold) {
+    Applied<?, ?> settle(RequestOrAnswer<?> request, Body fold) {
         return deliver(sentBy(apply(request)), fold);
     }
 
-    Applied<?, ?> deliver(Carrier<?> response, Body fold) {
+    Applied<?, ?> deliver(RequestOrAnswer<?> response, Body fold) {
         onAnswer = fold;
         return apply(response);
     }

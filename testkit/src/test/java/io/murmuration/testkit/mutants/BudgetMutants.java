@@ -54,7 +54,7 @@ final class BudgetMutants {
                         .patch("actor/driver/LogDriver.java", "disk::weight", "() -> 1")
                         .caughtByUnitTest(LOGS + "aHotLogBorrowsTheHeapOfIdleOnes"),
                 Mutant.of("log borrows no disk space", SOURCE, "a hot shard takes many snapshots")
-                        .patch("actor/driver/LogDiskBudget.java", "weight() * equalShare()", "1.0 * equalShare()")
+                        .patch("actor/disk/LogDiskBudget.java", "weight() * equalShare()", "1.0 * equalShare()")
                         .caughtByUnitTest(LOGS + "aHotLogBorrowsTheDiskSpaceOfIdleOnesThatKeepTheirTails"));
     }
 }

@@ -24,10 +24,10 @@ final class DiskSpaceMutants {
                         .caughtByUnitTest(
                                 TESTS + "replay.DiskRefusalsTest#overwritesAreRefusedOrWaitWhileTheReserveIsExhausted"),
                 Mutant.of("disk reserve ignores the data", SOURCE, "no snapshot fits")
-                        .patch("actor/driver/DiskSpace.java", "needed + 2 * margin", "2 * margin")
+                        .patch("actor/disk/DiskSpace.java", "needed + 2 * margin", "2 * margin")
                         .caughtByUnitTest(VOLUME + "growthIsRefusedInTimeAndResumesAfterDeletions"),
                 Mutant.of("disk reserve leaves the logs their size", SOURCE, "refused commands take the reserve")
-                        .patch("actor/driver/DiskSpace.java", "return logBytesMax;", "return Long.MAX_VALUE;")
+                        .patch("actor/disk/DiskSpace.java", "return logBytesMax;", "return Long.MAX_VALUE;")
                         .caughtByUnitTest(VOLUME + "growthIsRefusedInTimeAndResumesAfterDeletions"),
                 Mutant.of(
                                 "disk reserve exempts a state without a snapshot",

@@ -37,16 +37,16 @@ final class OverloadMutants {
                         .patch("core/log/CommitWindow.java", "Math.max(0, limit - uncommitted)", "Integer.MAX_VALUE")
                         .caughtByUnitTest(PEAKS + "aPeakOnSlowDisksIsServed"),
                 Mutant.of("queue stays long under overload", SOURCE, "the latency is still high long after a peak")
-                        .patch("core/model/time/LoadShedder.java", "OVERLOAD_PARTS = 4", "OVERLOAD_PARTS = 1")
+                        .patch("core/model/flow/LoadShedder.java", "OVERLOAD_PARTS = 4", "OVERLOAD_PARTS = 1")
                         .caughtByUnitTest(PEAKS + "aPeakOfPlainCommandsIsServed"),
                 Mutant.of("short slowdown counts as overload", SOURCE, "commands that had time left are refused")
-                        .patch("core/model/time/LoadShedder.java", "Math.round(recentNanos / recentServed)", "interval")
+                        .patch("core/model/flow/LoadShedder.java", "Math.round(recentNanos / recentServed)", "interval")
                         .caughtByUnitTest(PEAKS + "aShortSlowdownOfALongQueueRefusesNothing"),
                 Mutant.of("reads never end their turn", SOURCE, "commands and reads wait in the mailbox")
                         .patch("actor/gateway/ReadQueue.java", "spent >= electionTimeout.toNanos() / 10", "false")
                         .caughtByUnitTest(PEAKS + "aPeakOfQueriesIsServed"),
                 Mutant.of("command is refused during its dry run", SOURCE, "another command is logged with its result")
-                        .patch("core/log/DryRunGate.java", "waiting ? requested : 0", "0")
+                        .patch("core/log/PendingDryRun.java", "waiting ? requested : 0", "0")
                         .caughtByUnitTest(PEAKS + "aPeakOfEntityCommandsIsServed"),
                 Mutant.of("late copy counts as the only one", SOURCE, "a command in the log is reported as not applied")
                         .patch("core/client/CommandTracker.java", "late && !command.copies.mayTakeEffect()", "late")

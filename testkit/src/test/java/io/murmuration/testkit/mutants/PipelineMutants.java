@@ -4,7 +4,7 @@ import java.util.List;
 
 /** Bugs in sending a message before earlier ones are answered. */
 final class PipelineMutants {
-    private static final String TESTS = "io.murmuration.core.model.time.PipelineTest#";
+    private static final String TESTS = "io.murmuration.core.model.flow.PipelineTest#";
     private static final String CATCH_UP = "io.murmuration.core.log.LogCatchUpTest#";
 
     private PipelineMutants() {}
@@ -12,14 +12,14 @@ final class PipelineMutants {
     static List<Mutant> pipelining() {
         return List.of(
                 Mutant.of("load taken for distance", "pipelining", "a busy group sends small batches")
-                        .patch("core/model/time/RoundTrips.java", " && queueing() <= base()", "")
+                        .patch("core/model/flow/RoundTrips.java", " && queueing() <= base()", "")
                         .caughtByUnitTest(TESTS + "admitsOneBatchAtATimeUnderLoad"),
                 Mutant.of("window closes on a full link", "pipelining", "catch-up leaves a distant link idle")
                         .patch("core/log/Progress.java", "trips.hasDistance() &&", "trips.isDistant() &&")
                         .caughtByUnitTest("io.murmuration.testkit.sim.SteadyClusterTest#"
                                 + "aFollowerThatCatchesUpKeepsASaturatedLinkBusy"),
                 Mutant.of("pipelining to a silent peer", "pipelining", "more commands get an unknown outcome")
-                        .patch("core/model/time/Pipeline.java", "&& now - oldest.at() <= 2 * trips.base()", "")
+                        .patch("core/model/flow/Pipeline.java", "&& now - oldest.at() <= 2 * trips.base()", "")
                         .caughtByUnitTest(TESTS + "admitsNothingWhileAnAnswerIsOverdue"),
                 Mutant.of("one reply confirms all rounds in flight", "thesis 6.4", "a deposed leader serves reads")
                         .patch(
@@ -49,7 +49,7 @@ final class PipelineMutants {
                         .patch("core/log/CatchUpPacer.java", "&& link.isNext(this, now)", "&& false")
                         .caughtByUnitTest(CATCH_UP + "aReplicaThatStopsDoesNotKeepTheWindowFromOtherGroups"),
                 Mutant.of("slow peer taken for a narrow link", "catch-up", "a restarted node never catches up")
-                        .patch("core/model/time/LinkBursts.java", "measures ? Phase.DRAINING", "false ? Phase.DRAINING")
+                        .patch("core/model/flow/LinkBursts.java", "measures ? Phase.DRAINING", "false ? Phase.DRAINING")
                         .caughtByUnitTest(CATCH_UP + "theQueueOfASlowFollowerShrinksWhenTheBandwidthFalls"),
                 Mutant.of("earlier probe taken for loss", "catch-up", "queued chunks are sent again")
                         .patch("core/snapshot/ChunkRequests.java", "request.probesBefore < number", "true")

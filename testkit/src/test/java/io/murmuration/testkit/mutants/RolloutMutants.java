@@ -26,7 +26,7 @@ final class RolloutMutants {
                         .patch(GUARD, "Stream.of(replaced, ofTimer)", "Stream.of(ofTimer)")
                         .caughtByUnitTest(SCENARIOS + "aRollbackOverwritesANewerFormOnlyWithTheOverride"),
                 Mutant.of("learner votes on an earlier check", SOURCE, "a new voter cannot read the latest results")
-                        .patch("core/log/PromotionGate.java", "answer.sequence() >=", "Long.MAX_VALUE >=")
+                        .patch("core/log/LearnerReleaseCheck.java", "answer.sequence() >=", "Long.MAX_VALUE >=")
                         .caughtByUnitTest(SCENARIOS + "aLearnersCheckDoesNotCoverLaterResults"),
                 Mutant.of("node forgets that it has given way", SOURCE, "the leadership moves back and forth")
                         .patch("core/log/Rollout.java", "state.yieldTo(release.id());", "")

@@ -7,7 +7,7 @@ import io.murmuration.core.model.request.SystemCommand.Kind;
 import io.murmuration.testkit.replay.Programs.Do;
 import io.murmuration.testkit.replay.Programs.Other;
 
-/** Scripts for the features of {@link FeatureLevel#KEPT_WORK}. */
+/** Scripts for the features of {@link FeatureLevel#LOGGED_RESULTS}. */
 final class KeptWorkScripts {
     private KeptWorkScripts() {}
 
@@ -90,7 +90,7 @@ final class KeptWorkScripts {
             leader.run("b", "put r, request-stuck a > add 1");
         }
         leader.title("level 7");
-        leader.activate(FeatureLevel.KEPT_WORK, 0);
+        leader.activate(FeatureLevel.LOGGED_RESULTS, 0);
         leader.runOnce("add 1, publish e, timer t 100, emit stuck > add 1", "key");
         leader.run("b", "add 1, publish e");
         leader.release();

@@ -148,7 +148,7 @@ final class KeptWorkTest {
         leader.activate(FeatureLevel.CHECKED_REPLAY, 1);
         assertThat(leader.replica.pending().timers()).as("at a released level").isEmpty();
 
-        leader.activate(FeatureLevel.KEPT_WORK, 2);
+        leader.activate(FeatureLevel.LOGGED_RESULTS, 2);
 
         String why = key.isEmpty() ? InvalidKeys.OF_ENTITY : InvalidKeys.OF_RECEIVER;
         assertThat(leader.replica.pending().timers())
@@ -159,7 +159,7 @@ final class KeptWorkTest {
 
         leader.intervene(SystemCommand.Kind.DISCARD_TIMER, "//version/2");
         leader.application.upgrade = new Programs.Do("b", "add 1");
-        leader.activate(FeatureLevel.KEPT_WORK, 3);
+        leader.activate(FeatureLevel.LOGGED_RESULTS, 3);
         assertThat(leader.replica.pending().timers()).isEmpty();
         assertThat(leader.valueOf("b")).isEqualTo(1);
     }

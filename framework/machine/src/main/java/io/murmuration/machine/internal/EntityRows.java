@@ -519,7 +519,7 @@ public final class EntityRows implements Rows {
     }
 
     /** Notes that an incarnation of the entity awaits the answer to a request. Null stands for the current one. */
-    public void await(Carrier<?> request, @Nullable String incarnation) {
+    public void await(RequestOrAnswer<?> request, @Nullable String incarnation) {
         writer().set(
                         request.pendingKey(),
                         incarnation != null ? incarnation : Incarnations.current(cells(), kind.name(), entity));

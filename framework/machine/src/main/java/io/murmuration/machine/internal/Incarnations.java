@@ -25,7 +25,7 @@ public final class Incarnations {
     private Incarnations() {}
 
     /** The incarnation in the cell of a pending request if that sender was deleted, or else null. */
-    public static @Nullable String ifDeleted(Cells cells, Carrier<?> request, Cell pending) {
+    public static @Nullable String ifDeleted(Cells cells, RequestOrAnswer<?> request, Cell pending) {
         String sender = (String) pending.value();
         return sender.equals(ANY) || sender.equals(current(cells, request.kind(), request.sender())) ? null : sender;
     }

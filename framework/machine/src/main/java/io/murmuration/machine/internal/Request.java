@@ -11,7 +11,7 @@ import java.util.UUID;
  * @param key the effect key of the request
  * @param command the requested command
  */
-public record Request<C>(UUID id, String kind, String sender, String key, C command) implements Carrier<C> {
+public record Request<C>(UUID id, String kind, String sender, String key, C command) implements RequestOrAnswer<C> {
     /** The command of a request, or any other value unchanged. */
     public static Object unwrap(Object value) {
         return value instanceof Request<?> request ? request.command() : value;

@@ -18,7 +18,7 @@ import java.util.UUID;
  * @param status the outcome
  */
 public record Response<C, V>(UUID id, String kind, String sender, String key, C command, Status status, List<V> value)
-        implements Carrier<C> {
+        implements RequestOrAnswer<C> {
     private static final String REFUSED = "refused ";
 
     /** The outcomes of {@link Answer}, and one more. */

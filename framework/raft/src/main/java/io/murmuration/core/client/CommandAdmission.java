@@ -1,8 +1,8 @@
 package io.murmuration.core.client;
 
 import io.murmuration.core.model.ClientRpc;
-import io.murmuration.core.model.time.FlightTime;
-import io.murmuration.core.model.time.LoadShedder;
+import io.murmuration.core.model.flow.FlightTime;
+import io.murmuration.core.model.flow.LoadShedder;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,7 +4,7 @@ import io.murmuration.core.client.DeadlineQueue.Alarm;
 import io.murmuration.core.client.IntrusiveList.Link;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.time.Deadline;
-import io.murmuration.core.model.time.Pipeline;
+import io.murmuration.core.model.flow.Pipeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.murmuration.core.client;
 
-import io.murmuration.core.model.time.RoundTrips;
+import io.murmuration.core.model.flow.RoundTrips;
 
 /**
  * Estimates how long one group takes to answer a batch, and whether distance is the reason. Unlike {@link RoundTrips},

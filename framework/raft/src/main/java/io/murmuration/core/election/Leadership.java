@@ -7,7 +7,7 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
-import io.murmuration.core.model.time.Pipeline;
+import io.murmuration.core.model.flow.Pipeline;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.murmuration.core.log;
 
 import io.murmuration.core.model.DiskShortage;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.time.Pipeline;
+import io.murmuration.core.model.flow.Pipeline;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +37,9 @@ final class BatchGate {
      */
     record Holders(
             LeadershipTransfer transfer,
-            DryRunGate dryRun,
+            PendingDryRun dryRun,
             Rollout rollout,
-            PromotionGate promotion,
+            LearnerReleaseCheck promotion,
             LongPredicate logIsFull) {}
 
     /**
@@ -102,7 +102,7 @@ final class BatchGate {
     }
 
     private @Nullable Permit nextDryRun(int entries, DiskShortage shortage, long now) {
-        DryRunGate dryRun = holders.dryRun();
+        PendingDryRun dryRun = holders.dryRun();
         HoldReason awaited = awaitedBeforeDryRun();
         if (awaited != null) {
             // The commands of the dry run in flight are still queued, but are no backlog.
@@ -113,7 +113,7 @@ final class BatchGate {
             dryRun.postpone(state.settings().timeoutNanos(), now);
             return backlog(noRoom, now);
         }
-        return new Permit(Math.min(entries, DryRunGate.ENTRIES_MAX), throttle.batchBytes(now), shortage);
+        return new Permit(Math.min(entries, PendingDryRun.ENTRIES_MAX), throttle.batchBytes(now), shortage);
     }
 
     private @Nullable HoldReason awaitedBeforeDryRun() {

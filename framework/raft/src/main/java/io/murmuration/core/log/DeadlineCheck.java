@@ -2,7 +2,7 @@ package io.murmuration.core.log;
 
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.time.Deadline;
-import io.murmuration.core.model.time.LoadShedder;
+import io.murmuration.core.model.flow.LoadShedder;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Announcements only start the attempt: a member may have been stopped and rolled back since it sent one. The leader
  * then asks all members, and appends the activation only if all of them confirm within one election timeout. The
- * activation is a configuration entry, so it never overlaps with a membership change. A {@link StateGate} may hold the
+ * activation is a configuration entry, so it never overlaps with a membership change. A {@link EqualStatesCheck} may hold the
  * level back.
  */
 final class FeatureActivation {
@@ -39,7 +39,7 @@ final class FeatureActivation {
     private final BooleanSupplier mayAppend;
     private final MembershipCoordinator.Appender appender;
     private final Support allowed;
-    private final StateGate gate;
+    private final EqualStatesCheck equalStates;
     private final long announcedBy;
     private final Map<Peer, Support> announced = new HashMap<>();
     private final Map<Peer, Support> confirmed = new HashMap<>();
@@ -56,7 +56,7 @@ final class FeatureActivation {
         this.term = term;
         this.mayAppend = () -> mayAppend.getAsBoolean() && !state.holdsActivation();
         this.appender = appender;
-        this.gate = new StateGate(state);
+        this.equalStates = new EqualStatesCheck(state);
         this.allowed = Support.of(state.settings().capabilities());
         this.announcedBy = now + ANNOUNCE_TIMEOUTS * state.settings().timeoutNanos();
     }
@@ -85,12 +85,12 @@ final class FeatureActivation {
         }
     }
 
-    StateGate gate() {
-        return gate;
+    EqualStatesCheck equalStates() {
+        return equalStates;
     }
 
     void compared(Map<String, String> hashes, Map<String, String> reasons, long now) {
-        gate.compared(hashes, reasons, now);
+        equalStates.compared(hashes, reasons, now);
         blockedAt = NOT_BLOCKED;
         step(now);
     }
@@ -126,7 +126,7 @@ final class FeatureActivation {
     /** Called when something was committed or announced, and at {@link #wakeAt}. */
     void step(long now) {
         Members members = state.members();
-        if (gate.step(now)) {
+        if (equalStates.step(now)) {
             blockedAt = NOT_BLOCKED;
         }
         if (!allowed.raises(members) || blockedAt == state.membersIndex()) {
@@ -135,7 +135,7 @@ final class FeatureActivation {
         if (Deadline.due(roundEnds, now)) {
             endIncompleteRound();
         }
-        if (!gate.toConfirm(lowest(announced, Support.NONE)).raises(members)) {
+        if (!equalStates.toConfirm(lowest(announced, Support.NONE)).raises(members)) {
             roundEnds = Deadline.NEVER;
             blockedAt = state.membersIndex();
             return;
@@ -146,11 +146,11 @@ final class FeatureActivation {
         Support common = lowest(confirmed, Support.NONE);
         if (common.raises(members) && mayAppend.getAsBoolean()) {
             roundEnds = Deadline.NEVER;
-            Support admitted = gate.admitted(common);
+            Support admitted = equalStates.admitted(common);
             if (admitted.raises(members)) {
                 appender.append(admitted.activatedIn(members), now);
             } else {
-                gate.confirmed();
+                equalStates.confirmed();
             }
         }
     }
@@ -182,7 +182,7 @@ final class FeatureActivation {
     }
 
     long wakeAt() {
-        return Deadline.earlier(roundEnds, gate.wakeAt());
+        return Deadline.earlier(roundEnds, equalStates.wakeAt());
     }
 
     private void beginRound(long now) {

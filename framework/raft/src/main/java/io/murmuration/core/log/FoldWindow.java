@@ -1,6 +1,6 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.time.FlightTime;
+import io.murmuration.core.model.flow.FlightTime;
 
 /**
  * Limits the leader's unapplied entries to what its Machine folds in a short time. The rest waits in the queue, from

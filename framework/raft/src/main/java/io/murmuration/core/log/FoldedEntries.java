@@ -6,7 +6,7 @@ import io.murmuration.core.model.time.Deadline;
 
 /**
  * Tracks the entries that each replica of a machine of entities folds for itself, which are those before the activation
- * of {@link FeatureLevel#KEPT_WORK}. Later releases may fold differently, so a snapshot replaces these entries as soon
+ * of {@link FeatureLevel#LOGGED_RESULTS}. Later releases may fold differently, so a snapshot replaces these entries as soon
  * as the activation is applied. Only the log's own configurations decide that, so it continues after a restart. Not
  * thread-safe.
  */
@@ -47,12 +47,12 @@ public final class FoldedEntries {
     boolean areFoldedUnder(Members members) {
         return entities
                 && members.featureLevel() >= FeatureLevel.PENDING_WORK
-                && members.featureLevel() < FeatureLevel.KEPT_WORK;
+                && members.featureLevel() < FeatureLevel.LOGGED_RESULTS;
     }
 
     /** Whether only the leader folds from now on. */
     boolean logsResults() {
-        return entities && state.members().featureLevel() >= FeatureLevel.KEPT_WORK;
+        return entities && state.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS;
     }
 
     /** Numbers the comparisons of all terms. */
@@ -74,7 +74,7 @@ public final class FoldedEntries {
 
     /** Takes the next step in replacing the entries. On the hot path. */
     void retire(long now) {
-        long activation = history.activationOf(FeatureLevel.KEPT_WORK);
+        long activation = history.activationOf(FeatureLevel.LOGGED_RESULTS);
         if (activation == 0 || state.applied() < activation || !areFoldedUnder(history.at(activation - 1))) {
             askAt = Deadline.NEVER;
         } else if (state.prefix().index() >= activation) {

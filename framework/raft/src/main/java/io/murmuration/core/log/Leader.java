@@ -35,7 +35,7 @@ import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.time.Deadline;
-import io.murmuration.core.model.time.Pipeline;
+import io.murmuration.core.model.flow.Pipeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -70,7 +70,7 @@ final class Leader {
     private final LeadershipTransfer transfer;
     private final PeerTypeSupport versions;
     private final Rollout rollout;
-    private final PromotionGate promotion;
+    private final LearnerReleaseCheck promotion;
     private final SettingsCheck settings;
     private final DiskQuorum disks;
     private final Epoch epoch;
@@ -79,7 +79,7 @@ final class Leader {
     private final ArrayList<Read> reads = new ArrayList<>();
     private final MembershipCoordinator coordinator;
     private final FeatureActivation activation;
-    private final DryRunGate dryRun = new DryRunGate();
+    private final PendingDryRun dryRun = new PendingDryRun();
     private final BatchGate gate;
     private final DeadlineCheck deadlines;
     /** A reading of both clocks, from which configuration entries get their timestamps. */
@@ -114,7 +114,7 @@ final class Leader {
         this.versions = new PeerTypeSupport(state.settings());
         this.transfer = new LeadershipTransfer(state, replication, deduplicator, term);
         this.rollout = new Rollout(state, replication, transfer, versions, term, at.nanos());
-        this.promotion = new PromotionGate(state, replication, rollout, term, at.nanos());
+        this.promotion = new LearnerReleaseCheck(state, replication, rollout, term, at.nanos());
         BatchGate.Holders holders = new BatchGate.Holders(transfer, dryRun, rollout, promotion, now -> isFull(0, now));
         this.gate = new BatchGate(state, proposals, replication.throttle(), holders, disks, deadlines, noOp);
         append(List.of(new Entry(new EntryId(noOp, term), at.millis(), new NoOp())), at.nanos());
@@ -205,7 +205,7 @@ final class Leader {
 
     /** A fold may decide by the caller, so it must not take such a command for one of the application's own. */
     private boolean losesCaller(Proposal proposal) {
-        return SourcedCommand.hasCaller(proposal.command()) && state.members().featureLevel() < FeatureLevel.KEPT_WORK;
+        return SourcedCommand.hasCaller(proposal.command()) && state.members().featureLevel() < FeatureLevel.LOGGED_RESULTS;
     }
 
     private boolean isActive(Encoded command) {
@@ -441,7 +441,7 @@ final class Leader {
         } else if (result.successors() != null) {
             rollout.deferred(result.successors(), now);
         } else {
-            append(DryRunGate.decided(takeBatch(BATCH_BYTES, result.count(), now), result), now);
+            append(PendingDryRun.decided(takeBatch(BATCH_BYTES, result.count(), now), result), now);
         }
         flush(now);
     }
@@ -472,7 +472,7 @@ final class Leader {
             versions.onAnnouncement(from, announcement.names());
             rollout.announced(from, announcement);
             promotion.announced(from, announcement);
-            activation.gate().announced(from, known.sequence(), now);
+            activation.equalStates().announced(from, known.sequence(), now);
             activation.announced(from, new Support(announcement.featureLevel(), announcement.machineVersion()), now);
             settings.announced(from, announcement.settings());
             disks.announced(from, announcement.disk());
@@ -627,8 +627,8 @@ final class Leader {
                 LogView.followers(replication, now),
                 activation.heldBackBy(now),
                 activation.versionHeldBackBy(now),
-                activation.gate().comparison() != 0,
-                activation.gate().problem(),
+                activation.equalStates().comparison() != 0,
+                activation.equalStates().problem(),
                 settings.notices());
     }
 

@@ -1,7 +1,7 @@
 package io.murmuration.core.log;
 
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.time.Pipeline;
+import io.murmuration.core.model.flow.Pipeline;
 
 /**
  * Derives a log's limits from its settings and its shares of the node's heap and disk. Of the heap, entries get at most
@@ -185,7 +185,7 @@ final class LogLimits {
         LogTail tail = state.tail();
         long unapplied = tail.bytesAfter(state.applied());
         // One result may exceed any limit, and waiting frees nothing once the Machine has applied all that it can.
-        boolean exempt = state.members().featureLevel() >= FeatureLevel.KEPT_WORK && state.applied() >= state.commit();
+        boolean exempt = state.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS && state.applied() >= state.commit();
         long held = mayOutgrowHeap() ? unapplied : tail.bytes();
         return (exempt || held + added <= 2 * state.settings().logBytesMax())
                 && tail.bytesAfter(state.durability().durable()) <= waitingBytesMax()

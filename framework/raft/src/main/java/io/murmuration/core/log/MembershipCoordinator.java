@@ -42,7 +42,7 @@ final class MembershipCoordinator {
     private final Appender appender;
     private final LongConsumer transfer;
     private final Function<Peer, OptionalInt> versionOf;
-    private final PromotionGate promotion;
+    private final LearnerReleaseCheck promotion;
     private final long term;
     private final long noOp;
     private final AdminRequestDeduplicator deduplicator;
@@ -80,7 +80,7 @@ final class MembershipCoordinator {
             Appender appender,
             LongConsumer transfer,
             Function<Peer, OptionalInt> versionOf,
-            PromotionGate promotion,
+            LearnerReleaseCheck promotion,
             EntryId noOp,
             long now) {
         this.state = state;

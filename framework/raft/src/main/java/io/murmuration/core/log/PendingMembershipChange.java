@@ -33,7 +33,7 @@ final class PendingMembershipChange {
     @Nullable
     String failure;
 
-    /** The learners that the {@link PromotionGate} waits for. */
+    /** The learners that the {@link LearnerReleaseCheck} waits for. */
     List<Peer> checking = List.of();
 
     private final LearnerCatchUp catchUp;

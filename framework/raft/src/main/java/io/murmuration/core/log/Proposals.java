@@ -146,7 +146,7 @@ final class Proposals {
         }
         List<Long> sequences = new ArrayList<>(fresh.size());
         List<Payload> payloads = new ArrayList<>(fresh.size());
-        boolean logsSources = state.members().featureLevel() >= FeatureLevel.KEPT_WORK;
+        boolean logsSources = state.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS;
         for (Proposal proposal : fresh) {
             highest = Math.max(highest, proposal.sequence());
             sequences.add(proposal.sequence());

@@ -24,7 +24,7 @@ import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.time.Deadline;
-import io.murmuration.core.model.time.LinkWindows;
+import io.murmuration.core.model.flow.LinkWindows;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -289,7 +289,7 @@ public final class ReplicatedLog {
 
     /** {@return the number of the comparison of states that an activation waits for, or 0} */
     public long comparison() {
-        return leader == null ? 0 : leader.activation().gate().comparison();
+        return leader == null ? 0 : leader.activation().equalStates().comparison();
     }
 
     /** Handles the end of a {@link #comparison}, with each node's hash or the reason why it has none. */

@@ -13,7 +13,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.time.Deadline;
-import io.murmuration.core.model.time.LinkWindow;
+import io.murmuration.core.model.flow.LinkWindow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -32,7 +32,7 @@ final class RetentionNotices {
     /** On the hot path. */
     boolean isDue(long now) {
         return Deadline.due(dueAt, now)
-                && state.members().featureLevel() >= FeatureLevel.KEPT_WORK
+                && state.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS
                 && state.memoryPolicy().isDownloadCostly();
     }
 

@@ -34,10 +34,11 @@ public final class FeatureLevel {
     public static final int CHECKED_REPLAY = 6;
 
     /**
-     * A timer or an effect's result whose fold fails is kept for a retry, and an answer never reaches a later entity
-     * with its sender's key.
+     * The leader of a machine of entities logs each command's result, and the group stores its schema. A timer or an
+     * effect's result whose fold fails is kept for a retry, and an answer never reaches a later entity with its sender's
+     * key.
      */
-    public static final int KEPT_WORK = 7;
+    public static final int LOGGED_RESULTS = 7;
 
     /**
      * A machine of entities refuses a caller's command whose reply is too large to send. This level is not released, so

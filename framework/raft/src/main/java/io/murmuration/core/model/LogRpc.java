@@ -147,7 +147,7 @@ public sealed interface LogRpc extends Rpc {
 
         /**
          * Outside a round, a request without the version asks for {@link TypesKnown}. Needs
-         * {@link FeatureLevel#KEPT_WORK}.
+         * {@link FeatureLevel#LOGGED_RESULTS}.
          */
         public boolean asksTypes() {
             return sequence == 0 && !asksVersion;
@@ -189,7 +189,7 @@ public sealed interface LogRpc extends Rpc {
     record LineageWanted(long term, long sequence) implements LogRpc {}
 
     /**
-     * A part of the result of an entry that exceeds one message. Needs {@link FeatureLevel#KEPT_WORK}.
+     * A part of the result of an entry that exceeds one message. Needs {@link FeatureLevel#LOGGED_RESULTS}.
      *
      * @param previous the entry that precedes it
      * @param timeMillis the entry's time, which tells it from that of a leader that was restored with its memory
@@ -260,7 +260,7 @@ public sealed interface LogRpc extends Rpc {
 
     /**
      * Asks a follower to retain the entries that a lagging member needs, because it may lead next. Needs
-     * {@link FeatureLevel#KEPT_WORK}.
+     * {@link FeatureLevel#LOGGED_RESULTS}.
      *
      * @param sequence 0: it is not answered
      * @param index the index after which they begin, or {@link Long#MAX_VALUE} if no member lags any more

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface MachineRpc extends Rpc {
     /**
      * Reports the chained hash of the outcomes from the start of the current hash epoch up to an index. It is equal on
-     * all nodes of the same shape, unless one of them has diverged. From {@link FeatureLevel#KEPT_WORK} on, it also
+     * all nodes of the same shape, unless one of them has diverged. From {@link FeatureLevel#LOGGED_RESULTS} on, it also
      * reports the hash of a plain state at an index, under the fingerprint of that state's types.
      *
      * @param shape the fingerprint of the sender's reply encoding ({@link Codec#replyShape}); hashes of different
@@ -34,7 +34,7 @@ public sealed interface MachineRpc extends Rpc {
     /**
      * Names the command of a long dry run that occupies the sender's Machine, so that the next leader does not repeat
      * it meanwhile. The sender's Election repeats it, and each replaces the previous one. Needs
-     * {@link FeatureLevel#KEPT_WORK}.
+     * {@link FeatureLevel#LOGGED_RESULTS}.
      *
      * @param command the command's fingerprint
      * @param validNanos how long the report holds
@@ -53,7 +53,7 @@ public sealed interface MachineRpc extends Rpc {
     record KeySpace(long bytes) implements MachineRpc {}
 
     /**
-     * From the leader's Log: asks a learner for a {@link LogRpc.ReleaseChecked}. Needs {@link FeatureLevel#KEPT_WORK}.
+     * From the leader's Log: asks a learner for a {@link LogRpc.ReleaseChecked}. Needs {@link FeatureLevel#LOGGED_RESULTS}.
      *
      * @param index the entry that has added it. Earlier states do not matter
      */
@@ -61,7 +61,7 @@ public sealed interface MachineRpc extends Rpc {
 
     /**
      * Names the tables and kinds of the sender's release. It expires unless it is repeated. Needs
-     * {@link FeatureLevel#KEPT_WORK}.
+     * {@link FeatureLevel#LOGGED_RESULTS}.
      *
      * @param asks whether the other members should send theirs
      */
@@ -69,7 +69,7 @@ public sealed interface MachineRpc extends Rpc {
 
     /**
      * Tells the leader what the sender's release declares, and which of its indices are stale. Needs
-     * {@link FeatureLevel#KEPT_WORK}.
+     * {@link FeatureLevel#LOGGED_RESULTS}.
      *
      * @param applied the index of the state that it describes, by which a late report is recognized
      * @param asks whether the other members should send theirs

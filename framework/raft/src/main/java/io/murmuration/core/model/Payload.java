@@ -71,7 +71,7 @@ public sealed interface Payload {
 
     /**
      * The leader's decision, after a dry run, that a timer does not fire yet. It keeps its command and its due time.
-     * From {@link FeatureLevel#KEPT_WORK}, it may also complete an effect, and set the result aside as a timer.
+     * From {@link FeatureLevel#LOGGED_RESULTS}, it may also complete an effect, and set the result aside as a timer.
      *
      * @param original the {@link Tick} or {@link Resume} that would have fired it, or an {@link EffectCompleted}
      */
@@ -100,7 +100,7 @@ public sealed interface Payload {
      * @param key the {@linkplain ManagedState#nameOf name} of the effect's key
      * @param result the command that the handler returned, or null
      * @param receiver for a sent command, the entry that has applied it or found it a duplicate. Needs
-     *     {@link FeatureLevel#KEPT_WORK}
+     *     {@link FeatureLevel#LOGGED_RESULTS}
      */
     record EffectCompleted(String key, UUID id, @Nullable Encoded result, Source.@Nullable Dependency receiver)
             implements Payload {
@@ -115,7 +115,7 @@ public sealed interface Payload {
     }
 
     /**
-     * Changes the stored schema of a machine of entities, or its indices. Needs {@link FeatureLevel#KEPT_WORK}.
+     * Changes the stored schema of a machine of entities, or its indices. Needs {@link FeatureLevel#LOGGED_RESULTS}.
      *
      * @param change the text of a {@code SchemaChange}
      */
@@ -128,7 +128,7 @@ public sealed interface Payload {
 
     /**
      * A command of a machine of entities with the result of the leader's fold, which replicas apply in place of their
-     * own. Needs {@link FeatureLevel#KEPT_WORK}.
+     * own. Needs {@link FeatureLevel#LOGGED_RESULTS}.
      *
      * @param original what has supplied the command; a {@link SchemaChanged} for that of a machine version
      * @param result not copied, and never modified

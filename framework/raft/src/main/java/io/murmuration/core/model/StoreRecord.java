@@ -109,7 +109,7 @@ public sealed interface StoreRecord {
      * @param decisions the digest of acceptances and rejections, the keys of actions and the delays of timers
      * @param values the digests of replies, actions and entities, by the fingerprint of their types
      * @param parts what the types of a fingerprint consist of, if it is used for the first time since a start or a
-     *     snapshot; empty below {@link FeatureLevel#KEPT_WORK}
+     *     snapshot; empty below {@link FeatureLevel#LOGGED_RESULTS}
      * @since 0.4.0
      */
     record ResultsNoted(long first, long last, long decisions, Map<Long, Long> values, Map<Long, List<Long>> parts)
@@ -132,7 +132,7 @@ public sealed interface StoreRecord {
      * @param index the entry's index
      * @param shape the fingerprint of the state's types
      * @param hash the hash
-     * @param parts what those types consist of; empty below {@link FeatureLevel#KEPT_WORK}
+     * @param parts what those types consist of; empty below {@link FeatureLevel#LOGGED_RESULTS}
      * @since 0.4.0
      */
     record StateNoted(long index, long shape, long hash, List<Long> parts) implements StoreRecord {
@@ -150,7 +150,7 @@ public sealed interface StoreRecord {
     record LineageNoted(Lineage lineage) implements StoreRecord {}
 
     /**
-     * What archivers need of this log, from {@link FeatureLevel#KEPT_WORK} on. Repeated before each base, after the
+     * What archivers need of this log, from {@link FeatureLevel#LOGGED_RESULTS} on. Repeated before each base, after the
      * lineage, whose record is never deleted before a later base.
      *
      * @param index they may lack the entries after this one

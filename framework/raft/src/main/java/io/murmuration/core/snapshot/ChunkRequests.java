@@ -3,7 +3,7 @@ package io.murmuration.core.snapshot;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotPull;
 import io.murmuration.core.model.time.Deadline;
-import io.murmuration.core.model.time.LinkWindow;
+import io.murmuration.core.model.flow.LinkWindow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

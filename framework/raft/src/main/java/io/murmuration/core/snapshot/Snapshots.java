@@ -14,7 +14,7 @@ import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.SnapshotRpc.SnapshotPull;
 import io.murmuration.core.model.SnapshotRpc.SnapshotWanted;
 import io.murmuration.core.model.time.Deadline;
-import io.murmuration.core.model.time.LinkWindows;
+import io.murmuration.core.model.flow.LinkWindows;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

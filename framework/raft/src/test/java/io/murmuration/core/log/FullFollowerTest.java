@@ -11,7 +11,7 @@ import io.murmuration.core.model.LogOutline;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Recovered;
-import io.murmuration.core.model.time.LinkWindow;
+import io.murmuration.core.model.flow.LinkWindow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,7 +17,7 @@ class LogArchiveTest {
     private static final long INTERVAL = 1_000_000_000;
     private static final long GRACE = ArchivePins.GRACE_NANOS + 2 * INTERVAL;
 
-    private final JournaledLog rig = new JournaledLog(FeatureLevel.KEPT_WORK);
+    private final JournaledLog rig = new JournaledLog(FeatureLevel.LOGGED_RESULTS);
     private final long start;
 
     LogArchiveTest() {

@@ -10,7 +10,7 @@ import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.LogRpc.AppendEntries;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.time.Deadline;
-import io.murmuration.core.model.time.LinkWindows;
+import io.murmuration.core.model.flow.LinkWindows;
 import io.murmuration.core.model.time.SlowLink;
 import java.util.List;
 import java.util.stream.LongStream;

@@ -19,7 +19,7 @@ import io.murmuration.core.model.LogRpc.Matched;
 import io.murmuration.core.model.LogRpc.Mismatched;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.time.LinkWindow;
+import io.murmuration.core.model.flow.LinkWindow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

@@ -12,7 +12,7 @@ import io.murmuration.core.model.SnapshotRpc.SnapshotChunk;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.SnapshotRpc.SnapshotPull;
 import io.murmuration.core.model.time.Deadline;
-import io.murmuration.core.model.time.LinkWindows;
+import io.murmuration.core.model.flow.LinkWindows;
 import io.murmuration.core.model.time.SlowLink;
 import java.time.Duration;
 import java.util.List;

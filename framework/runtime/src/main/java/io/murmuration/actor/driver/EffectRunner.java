@@ -16,7 +16,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.FromEntry;
 import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.spi.Relayed;
@@ -222,7 +222,7 @@ public final class EffectRunner {
         for (Map.Entry<Class<?>, EffectHandler<?>> each : group.handlers().entrySet()) {
             // A handler of a supertype such as Record must not take requests and answers.
             if (each.getKey().isInstance(effect)
-                    && (!(effect instanceof Carrier<?>) || each.getKey() == effect.getClass())) {
+                    && (!(effect instanceof RequestOrAnswer<?>) || each.getKey() == effect.getClass())) {
                 return (EffectHandler<Object>) each.getValue();
             }
         }

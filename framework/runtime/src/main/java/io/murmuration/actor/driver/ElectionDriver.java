@@ -110,7 +110,7 @@ public final class ElectionDriver implements Effect.Port {
 
     /** Speaks for a Machine that a dry run occupies. If the last message is lost, the report expires. */
     private void reportFold(@Nullable StillFolding report) {
-        if ((report != null || foldReported) && core.members().featureLevel() >= FeatureLevel.KEPT_WORK) {
+        if ((report != null || foldReported) && core.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS) {
             replica.sendToMachines(host, core.members(), report == null ? StillFolding.ENDED : report);
         }
         foldReported = report != null;

@@ -1,4 +1,5 @@
 package io.murmuration.actor.driver;
+import io.murmuration.actor.memory.ScanBudget;
 
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.core.apply.Effect;

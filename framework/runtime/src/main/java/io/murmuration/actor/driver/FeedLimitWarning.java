@@ -1,5 +1,6 @@
 package io.murmuration.actor.driver;
 
+import io.murmuration.actor.memory.LoggedFeedLimits;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.feed.FeedView;
@@ -15,27 +16,13 @@ import java.util.Map;
 final class FeedLimitWarning {
     private static final long SETTLE_NANOS = 1_000_000_000L;
 
-    /** The lowest limit that a node has logged for each type of events, so that shards share a warning. Thread-safe. */
-    static final class Logged {
-        private final Map<Class<?>, Long> limits = new HashMap<>();
-
-        synchronized boolean add(Class<?> events, long bytes) {
-            long last = limits.getOrDefault(events, Long.MAX_VALUE);
-            boolean muchLower = bytes < last - last / 8;
-            if (muchLower) {
-                limits.put(events, bytes);
-            }
-            return muchLower;
-        }
-    }
-
     private final Machine<?> core;
     private final DriverHost host;
-    private final Logged logged;
+    private final LoggedFeedLimits logged;
     private long limitBytes;
     private long warnAt = Deadline.NEVER;
 
-    FeedLimitWarning(Machine<?> core, DriverHost host, Logged logged) {
+    FeedLimitWarning(Machine<?> core, DriverHost host, LoggedFeedLimits logged) {
         this.core = core;
         this.host = host;
         this.logged = logged;

@@ -1,4 +1,5 @@
 package io.murmuration.actor.driver;
+import io.murmuration.actor.disk.DiskSpace;
 
 import io.murmuration.actor.LogMessage;
 import io.murmuration.core.apply.AppliedState;

@@ -1,4 +1,7 @@
 package io.murmuration.actor.driver;
+import io.murmuration.actor.disk.LogDiskBudget;
+import io.murmuration.actor.disk.DiskSpace;
+import io.murmuration.actor.memory.EvictionShares;
 
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;

@@ -1,4 +1,6 @@
 package io.murmuration.actor.driver;
+import io.murmuration.actor.disk.DiskSpace;
+import io.murmuration.actor.memory.EvictionShares;
 
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.LogMessage;

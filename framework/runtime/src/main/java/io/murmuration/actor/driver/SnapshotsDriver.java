@@ -1,4 +1,5 @@
 package io.murmuration.actor.driver;
+import io.murmuration.actor.disk.DiskSpace;
 
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.PurgeStep;

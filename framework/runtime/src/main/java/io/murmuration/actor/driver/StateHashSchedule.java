@@ -1,4 +1,5 @@
 package io.murmuration.actor.driver;
+import io.murmuration.actor.memory.EvictionShares;
 
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;

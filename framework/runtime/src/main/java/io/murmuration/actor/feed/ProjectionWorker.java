@@ -203,7 +203,7 @@ final class ProjectionWorker<E> {
     private void begin(TargetPositions found, FeedQuery.Presence presence, FeedOrigin origin) {
         ProjectionPlanner.Plan plan = new ProjectionPlanner(spec, shard, report(initial), found, origin).plan(presence);
         ShardLayout own = ShardLayout.of(spec.feed().access());
-        boolean upgraded = !spec.feed().access().isRemote() && origin.featureLevel() >= FeatureLevel.KEPT_WORK;
+        boolean upgraded = !spec.feed().access().isRemote() && origin.featureLevel() >= FeatureLevel.LOGGED_RESULTS;
         layout = upgraded || !own.rule().isEmpty() ? own : ShardLayout.UNKNOWN;
         attempted = null;
         refusals = 0;

@@ -103,7 +103,7 @@ final class EntryFormat {
         return false;
     }
 
-    /** Whether an entry has a kind of {@link FeatureLevel#KEPT_WORK}. */
+    /** Whether an entry has a kind of {@link FeatureLevel#LOGGED_RESULTS}. */
     static boolean hasKeptWorkKind(List<Entry> entries) {
         for (int at = 0; at < entries.size(); at++) {
             Payload payload = entries.get(at).payload();

@@ -53,7 +53,7 @@ public final class GatewayArchive {
             readiness = Readiness.PLAIN_STATE;
         } else {
             readiness =
-                    state.members().featureLevel() < FeatureLevel.KEPT_WORK ? Readiness.LOW_LEVEL : Readiness.NO_SCHEMA;
+                    state.members().featureLevel() < FeatureLevel.LOGGED_RESULTS ? Readiness.LOW_LEVEL : Readiness.NO_SCHEMA;
         }
         return new Applied(state.applied(), readiness);
     }

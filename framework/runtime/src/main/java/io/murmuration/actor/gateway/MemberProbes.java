@@ -128,7 +128,7 @@ final class MemberProbes {
         // A follower hears its leader even if nothing that it sends arrives. Its leader then ends the quiescence.
         boolean confirms = status.replicaRole() == ReplicaRole.FOLLOWER
                 && !replies.contacts().quiescent()
-                && status.featureLevel() >= FeatureLevel.KEPT_WORK;
+                && status.featureLevel() >= FeatureLevel.LOGGED_RESULTS;
         List<String> known = voters;
         Consumer<Map<String, MemberProbe>> finish = answers -> check.answer()
                 .complete(new ReplicaCheck(

@@ -4,7 +4,7 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.actor.MachineActivity;
 import io.murmuration.core.apply.InternalQuery;
 import io.murmuration.core.apply.ReadContext;
-import io.murmuration.core.model.time.LoadShedder;
+import io.murmuration.core.model.flow.LoadShedder;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;

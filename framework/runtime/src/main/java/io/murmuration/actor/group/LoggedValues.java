@@ -9,7 +9,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.hash.ValueDigests;
 import io.murmuration.core.model.hash.ValueDigests.Form;
 import io.murmuration.core.model.table.Row;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.spi.Relayed;
@@ -134,7 +134,7 @@ final class LoggedValues {
     /** The name of the application's command within any of the framework's. */
     static String nameOf(Object command) {
         Object own = unrelayed(command);
-        own = own instanceof Carrier<?> carrier ? carrier.command() : own;
+        own = own instanceof RequestOrAnswer<?> carrier ? carrier.command() : own;
         return (own instanceof Enum<?> constant ? constant.getDeclaringClass() : own.getClass()).getSimpleName();
     }
 

@@ -1,7 +1,7 @@
 package io.murmuration.actor.replica;
 
 import com.typesafe.config.Config;
-import io.murmuration.actor.driver.DiskSpace;
+import io.murmuration.actor.disk.DiskSpace;
 import java.io.File;
 
 /** The volume of the data directory, which need not exist yet. */

@@ -1,7 +1,7 @@
 package io.murmuration.actor.replica;
 
 import com.typesafe.config.Config;
-import io.murmuration.actor.driver.DiskSpace;
+import io.murmuration.actor.disk.DiskSpace;
 import io.murmuration.core.model.DiskLevel;
 import java.io.File;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.murmuration.actor.replica;
 
 import com.typesafe.config.Config;
-import io.murmuration.actor.driver.DiskSpace;
-import io.murmuration.actor.driver.LogDiskBudget;
+import io.murmuration.actor.disk.DiskSpace;
+import io.murmuration.actor.disk.LogDiskBudget;
 import io.murmuration.actor.memory.MemoryExtension;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;

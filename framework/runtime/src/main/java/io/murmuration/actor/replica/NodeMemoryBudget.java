@@ -1,6 +1,6 @@
 package io.murmuration.actor.replica;
 
-import io.murmuration.actor.driver.EvictionShares;
+import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.actor.memory.MemoryExtension;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;

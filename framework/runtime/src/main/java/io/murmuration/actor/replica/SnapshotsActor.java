@@ -17,7 +17,7 @@ import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.table.TableFailed;
-import io.murmuration.core.model.time.LinkWindows;
+import io.murmuration.core.model.flow.LinkWindows;
 import io.murmuration.core.snapshot.Effect;
 import io.murmuration.core.snapshot.SnapshotSettings;
 import io.murmuration.core.snapshot.Snapshots;

@@ -121,7 +121,7 @@ public final class ReadyRule {
         boolean replaced = role == ReplicaRole.SUPERSEDED || role == ReplicaRole.DUPLICATE;
         // A replica that is down would not hear a leader. Below this level, running members may be silent too.
         boolean listens = role == ReplicaRole.BOOTSTRAPPING
-                || (role.votes() && !isIncompatible(status) && status.featureLevel() >= FeatureLevel.KEPT_WORK);
+                || (role.votes() && !isIncompatible(status) && status.featureLevel() >= FeatureLevel.LOGGED_RESULTS);
         if (replaced || check.voters().isEmpty() || check.anotherServes() || check.hasSilentLeader()) {
             return Verdict.OWN_FAULT;
         } else if (check.hasSilentMajority()) {

@@ -2,6 +2,7 @@ package io.murmuration.actor.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.actor.disk.DiskSpace;
 import io.murmuration.actor.LogMessage.StateMeasured;
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.memory.NodeMemory;

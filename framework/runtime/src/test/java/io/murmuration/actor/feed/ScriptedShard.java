@@ -121,7 +121,7 @@ final class ScriptedShard {
         state += letters;
         for (byte letter : letters.getBytes(UTF_8)) {
             Meta meta = new Meta(++index, 1, Instant.EPOCH, Duration.ofMillis(millis), id, 0, 0);
-            feed.publish("k", new Encoded(1, "", new byte[] {letter}), meta, level >= FeatureLevel.KEPT_WORK);
+            feed.publish("k", new Encoded(1, "", new byte[] {letter}), meta, level >= FeatureLevel.LOGGED_RESULTS);
         }
     }
 

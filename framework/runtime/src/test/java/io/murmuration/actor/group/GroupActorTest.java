@@ -11,7 +11,7 @@ import io.murmuration.Murmuration;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
 import io.murmuration.Status;
-import io.murmuration.actor.driver.EvictionShares;
+import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.actor.driver.ReplayMismatches;
 import io.murmuration.actor.memory.MemoryExtension;
 import io.murmuration.actor.memory.MemoryUse;

@@ -1,6 +1,6 @@
 package io.murmuration.actor.replica;
 
-import static io.murmuration.actor.driver.EvictionSharesTest.PLENTY;
+import static io.murmuration.actor.memory.EvictionSharesTest.PLENTY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.GroupSettings;
@@ -15,8 +15,8 @@ import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.StoreMessage.Owner;
 import io.murmuration.actor.Wire;
-import io.murmuration.actor.driver.DiskSpace;
-import io.murmuration.actor.driver.LogDiskBudget;
+import io.murmuration.actor.disk.DiskSpace;
+import io.murmuration.actor.disk.LogDiskBudget;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.actor.transport.RemoteSender;
 import io.murmuration.core.apply.TestCodec;
@@ -36,7 +36,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.StoreRecord.EntriesAppended;
-import io.murmuration.core.model.time.LinkWindows;
+import io.murmuration.core.model.flow.LinkWindows;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

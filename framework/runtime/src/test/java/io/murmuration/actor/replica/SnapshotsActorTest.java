@@ -1,6 +1,6 @@
 package io.murmuration.actor.replica;
 
-import static io.murmuration.actor.driver.EvictionSharesTest.PLENTY;
+import static io.murmuration.actor.memory.EvictionSharesTest.PLENTY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;

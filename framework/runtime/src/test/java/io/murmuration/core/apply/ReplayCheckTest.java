@@ -171,7 +171,7 @@ class ReplayCheckTest {
     }
 
     private static JournaledMachine described(StateMachine<?> release) {
-        return JournaledMachine.history(codecs(system), release, FeatureLevel.KEPT_WORK)
+        return JournaledMachine.history(codecs(system), release, FeatureLevel.LOGGED_RESULTS)
                 .noteState();
     }
 

@@ -15,7 +15,7 @@ import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.storage.JournalPrefix;
 import io.murmuration.core.model.storage.JournalRange;
 import io.murmuration.core.model.time.Deadline;
-import io.murmuration.core.model.time.LinkWindows;
+import io.murmuration.core.model.flow.LinkWindows;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -83,7 +83,7 @@ final class EvaluatingGroup {
             this.links = new LinkWindows(pieceBytesMax);
             nodes.put(name, this);
             store(new StoreRecord.Founded(
-                    Logs.GATEWAY_ID, Logs.members("a", "b", "l").withFeatureLevel(FeatureLevel.KEPT_WORK)));
+                    Logs.GATEWAY_ID, Logs.members("a", "b", "l").withFeatureLevel(FeatureLevel.LOGGED_RESULTS)));
             restart();
         }
 

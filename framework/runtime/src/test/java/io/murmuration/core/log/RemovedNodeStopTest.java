@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
-import io.murmuration.actor.driver.EvictionShares;
-import io.murmuration.actor.driver.LogDiskBudget;
+import io.murmuration.actor.memory.EvictionShares;
+import io.murmuration.actor.disk.LogDiskBudget;
 import io.murmuration.actor.driver.LogDriver;
 import io.murmuration.actor.driver.ReplicaHost;
 import io.murmuration.actor.driver.ReplicaId;

@@ -4,7 +4,7 @@ import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Response;
 import java.util.Objects;
 
@@ -19,7 +19,7 @@ public final class DiscardedRequests {
     private DiscardedRequests() {}
 
     static void discarded(ManagedState.Effect effect, Timers timers, LogTime now) {
-        if (Carrier.isNamedIn(effect.value().manifest())) {
+        if (RequestOrAnswer.isNamedIn(effect.value().manifest())) {
             timers.schedule(TIMER_PREFIX + effect.id(), now.elapsedMillis(), effect.value());
         }
     }
@@ -27,10 +27,10 @@ public final class DiscardedRequests {
     /** The command to fold for any timer. */
     static Encoded commandOf(ManagedState.Timer timer, Codec codec) {
         if (!timer.key().startsWith(TIMER_PREFIX)
-                || !Carrier.isNamedIn(timer.command().manifest())) {
+                || !RequestOrAnswer.isNamedIn(timer.command().manifest())) {
             return timer.command();
         }
-        Carrier<?> carrier = Objects.requireNonNull(Carrier.in(codec.decode(timer.command())));
+        RequestOrAnswer<?> carrier = Objects.requireNonNull(RequestOrAnswer.in(codec.decode(timer.command())));
         boolean again = carrier instanceof Response<?, ?> answer && answer.status() == Response.Status.UNKNOWN;
         return codec.encode(carrier.answered(again ? Response.Status.ABANDONED : Response.Status.DISCARDED, null));
     }

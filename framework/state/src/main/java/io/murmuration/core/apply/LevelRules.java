@@ -73,27 +73,27 @@ public record LevelRules(int level, boolean standalone) {
 
     /** Whether work without a caller survives a fold that throws, and resumes by itself after a temporary cause. */
     public boolean keepsWork() {
-        return level >= FeatureLevel.KEPT_WORK;
+        return level >= FeatureLevel.LOGGED_RESULTS;
     }
 
     /** Whether a state of entities has a description, and its leader logs each command's result. */
     public boolean storesSchema() {
-        return level >= FeatureLevel.KEPT_WORK;
+        return level >= FeatureLevel.LOGGED_RESULTS;
     }
 
     /** Whether the offset of an event names the group that has published it. */
     boolean tagsOffsets() {
-        return level >= FeatureLevel.KEPT_WORK;
+        return level >= FeatureLevel.LOGGED_RESULTS;
     }
 
     /** Whether the digests for a replay list the parts of their types. */
     boolean describesDigests() {
-        return level >= FeatureLevel.KEPT_WORK;
+        return level >= FeatureLevel.LOGGED_RESULTS;
     }
 
     /** Whether the members of a plain state compare hashes at {@link ComparisonPoints}. */
     boolean comparesPromptly() {
-        return level >= FeatureLevel.KEPT_WORK;
+        return level >= FeatureLevel.LOGGED_RESULTS;
     }
 
     /** Whether a leader that logs results refuses a caller's command whose reply is too large. */
@@ -102,7 +102,7 @@ public record LevelRules(int level, boolean standalone) {
     }
 
     FoldRules ofFolds() {
-        return new FoldRules(foldsAt(FeatureLevel.CHECKED_REPLAY), true, foldsAt(FeatureLevel.KEPT_WORK));
+        return new FoldRules(foldsAt(FeatureLevel.CHECKED_REPLAY), true, foldsAt(FeatureLevel.LOGGED_RESULTS));
     }
 
     private boolean foldsAt(int needed) {

@@ -19,7 +19,7 @@ import io.murmuration.machine.Action;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.machine.internal.Calls;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Refusals;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -165,7 +165,7 @@ public final class ManagedTables {
                         "The event " + value.getClass().getSimpleName() + " cannot be stored. " + refused.getMessage(),
                         refused);
             }
-            Carrier<?> carrier = Carrier.in(value);
+            RequestOrAnswer<?> carrier = RequestOrAnswer.in(value);
             throw carrier == null
                     ? refused
                     : Refusals.of(

@@ -6,7 +6,7 @@ import io.murmuration.core.model.hash.ValueDigests;
 import io.murmuration.core.model.hash.ValueDigests.Form;
 import io.murmuration.core.model.storage.NotedResults;
 import io.murmuration.core.model.text.Remedy;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.spi.Relayed;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -119,7 +119,7 @@ final class ReplayCheck {
     void folded(Object command) {
         folds++;
         Object own = command instanceof Relayed<?> carrier ? Objects.requireNonNull(carrier.command()) : command;
-        own = own instanceof Carrier<?> request ? request.command() : own;
+        own = own instanceof RequestOrAnswer<?> request ? request.command() : own;
         commands.add(own instanceof Enum<?> constant ? constant.getDeclaringClass() : own.getClass());
     }
 

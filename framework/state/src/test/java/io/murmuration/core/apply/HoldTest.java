@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HoldTest {
     private final Scripted group = new Scripted(
                     builder -> builder.limitingEffects(20, 1 << 20).rejectingOnException())
-            .atLevel(FeatureLevel.KEPT_WORK);
+            .atLevel(FeatureLevel.LOGGED_RESULTS);
     private final ScriptedLeader leader = new ScriptedLeader(group);
 
     private void electHolding(HeldWork... work) {

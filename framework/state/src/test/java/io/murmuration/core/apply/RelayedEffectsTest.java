@@ -29,21 +29,21 @@ final class RelayedEffectsTest implements LeaderPort {
     private static final int BACKLOG = 100;
 
     @SuppressWarnings("serial") // the tests carry only strings
-    record Carrier<C>(String receiver, C command) implements Relayed<C>, Command<Void>, Serializable {}
+    record RequestOrAnswer<C>(String receiver, C command) implements Relayed<C>, Command<Void>, Serializable {}
 
     private final List<Attempt> started = new ArrayList<>();
     private final List<String> reports = new ArrayList<>();
     private final Scripted group = new Scripted(builder -> builder.limitingEffects(BACKLOG, 1 << 20)
             .spi()
-            .relaying(Carrier.class, List.of())
+            .relaying(RequestOrAnswer.class, List.of())
             .on(carrier(), (state, carrier, meta) -> Applied.of(state).emit("k", new Scripted.Mail("answer"))));
     private final LeaderTasks tasks;
     private DryRunCopy copy;
     private DryRun.Result result;
 
     @SuppressWarnings("unchecked") // a class has no type arguments
-    private static Class<Carrier<?>> carrier() {
-        return (Class<Carrier<?>>) (Class<?>) Carrier.class;
+    private static Class<RequestOrAnswer<?>> carrier() {
+        return (Class<RequestOrAnswer<?>>) (Class<?>) RequestOrAnswer.class;
     }
 
     RelayedEffectsTest() {
@@ -56,7 +56,7 @@ final class RelayedEffectsTest implements LeaderPort {
 
     private static Action[] toReceiver(String receiver, int count) {
         return IntStream.range(0, count)
-                .mapToObj(number -> new Action.Emit(receiver + number, new Carrier<>(receiver, "text")))
+                .mapToObj(number -> new Action.Emit(receiver + number, new RequestOrAnswer<>(receiver, "text")))
                 .toArray(Action[]::new);
     }
 
@@ -132,7 +132,7 @@ final class RelayedEffectsTest implements LeaderPort {
         });
         for (String key : List.of("a1", "a2", "a3", "b1")) {
             group.apply(group.proposed(
-                    key, new Action.Emit(key, new Carrier<>(key.substring(0, 1), "x".repeat(10_000)))));
+                    key, new Action.Emit(key, new RequestOrAnswer<>(key.substring(0, 1), "x".repeat(10_000)))));
         }
         List<Attempt> first = after(0);
         assertThat(first).extracting(each -> each.effect().key()).containsExactly("a1", "b1");
@@ -169,7 +169,7 @@ final class RelayedEffectsTest implements LeaderPort {
     void aReceivedCommandMayUseTwiceTheBacklog() {
         Action[] share =
                 IntStream.range(0, BACKLOG / 10).mapToObj(each -> mail("k", "")).toArray(Action[]::new);
-        Payload received = Till.proposed(1, 1_000, 1, new Carrier<>("r", "text"));
+        Payload received = Till.proposed(1, 1_000, 1, new RequestOrAnswer<>("r", "text"));
         group.apply(group.proposed("fill", share));
         assertThat(dryRun(group.proposed("caller", mail("k", "")))).isNotNull();
         assertThat(dryRun(received)).isNull();
@@ -181,7 +181,7 @@ final class RelayedEffectsTest implements LeaderPort {
     @Test
     void refusesACallersCommandThatSendsTooMuchButDropsNoTimer() {
         String text = "x".repeat(2_000);
-        Payload sends = group.proposed("large", new Action.Emit("k", new Carrier<>("r", text)));
+        Payload sends = group.proposed("large", new Action.Emit("k", new RequestOrAnswer<>("r", text)));
         assertThat(dryRun(sends).why()).contains("murmuration.command-bytes-max (2,000)");
         assertThat(dryRun(group.proposed("mail", mail("k", text)))).isNull();
 

@@ -153,7 +153,7 @@ final class HealthChecker {
                 && status.leader() == null
                 && deployment.groups().get(replica.place()).nodes().stream().noneMatch(HealthChecker::knowsALeader)
                 && status.outgoing().isEmpty()
-                && status.featureLevel() >= FeatureLevel.KEPT_WORK
+                && status.featureLevel() >= FeatureLevel.LOGGED_RESULTS
                 && !canElect(status.members(), "");
     }
 

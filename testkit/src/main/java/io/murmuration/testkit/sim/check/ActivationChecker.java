@@ -108,7 +108,7 @@ final class ActivationChecker {
                                                 || entry.payload() instanceof Payload.Evaluated
                                                 || (entry.payload() instanceof Payload.EffectCompleted done
                                                         && done.receiver() != null)
-                                        ? FeatureLevel.KEPT_WORK
+                                        ? FeatureLevel.LOGGED_RESULTS
                                         : FeatureLevel.MANAGED_STATE),
                         EventFormatter.of(entry) + " needs a feature level that is not active.");
             }

@@ -24,7 +24,7 @@ import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CalledFold;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Maintenance;
@@ -310,7 +310,7 @@ final class ManagedLog {
         if (discarded != null) {
             completed.put(discarded.id(), entry.id());
             discards.add(entry.id());
-            if (discarded.value() instanceof Carrier<?>) {
+            if (discarded.value() instanceof RequestOrAnswer<?>) {
                 model.schedule(new Timer(
                         DiscardedRequests.TIMER_PREFIX + discarded.id(), time.elapsedMillis(), discarded.value()));
             }
@@ -452,7 +452,7 @@ final class ManagedLog {
     }
 
     private boolean keepsWork() {
-        return featureLevel >= FeatureLevel.KEPT_WORK;
+        return featureLevel >= FeatureLevel.LOGGED_RESULTS;
     }
 
     /** Only a small heap lets a run reach the bound of what is set aside. */

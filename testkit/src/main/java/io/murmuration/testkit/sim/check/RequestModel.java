@@ -1,6 +1,6 @@
 package io.murmuration.testkit.sim.check;
 
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Response;
@@ -22,7 +22,7 @@ final class RequestModel {
 
     /** The command that a timer applies. One that holds a discarded request answers it instead. */
     static Object foldedFor(ManagedModel.Timer timer) {
-        return timer.command() instanceof Carrier<?> carrier
+        return timer.command() instanceof RequestOrAnswer<?> carrier
                 ? carrier.answered(Response.Status.DISCARDED, null)
                 : timer.command();
     }
@@ -33,11 +33,11 @@ final class RequestModel {
                 || Kinds.of(entities.schema()).requested().isEmpty()) {
             return;
         }
-        Set<UUID> lost = new TreeSet<>(Carrier.awaitedIn((Cells) entities.table()));
+        Set<UUID> lost = new TreeSet<>(RequestOrAnswer.awaitedIn((Cells) entities.table()));
         Stream.concat(
                         model.queues().stream().flatMap(Collection::stream).map(ManagedModel.Effect::value),
                         model.timers().stream().map(ManagedModel.Timer::command))
-                .flatMap(value -> Stream.ofNullable(Carrier.in(value)))
+                .flatMap(value -> Stream.ofNullable(RequestOrAnswer.in(value)))
                 .forEach(carrier -> lost.remove(carrier.id()));
         if (!lost.isEmpty()) {
             throw Invariant.ANSWER_ONCE.violatedBy(

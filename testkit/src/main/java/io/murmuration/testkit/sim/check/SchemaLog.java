@@ -41,7 +41,7 @@ final class SchemaLog {
                 : entry.payload().unevaluated();
         if (payload instanceof Payload.MembersSet set) {
             version = Math.max(version, set.members().machineVersion());
-            if (version > active && set.members().featureLevel() >= FeatureLevel.KEPT_WORK) {
+            if (version > active && set.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS) {
                 changes.put(entry.index(), cells -> PendingUpgrade.begun(cells, active, 1));
             }
         } else if (payload instanceof Payload.SchemaChanged changed) {

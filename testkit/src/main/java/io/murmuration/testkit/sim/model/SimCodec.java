@@ -188,7 +188,7 @@ public final class SimCodec implements Codec {
     @Override
     public int featureLevel(Encoded command) {
         if (SourcedCommand.hasSource(command)) {
-            return FeatureLevel.KEPT_WORK;
+            return FeatureLevel.LOGGED_RESULTS;
         }
         if (KeyedCommand.hasSpellings(command)) {
             return FeatureLevel.CHECKED_REPLAY;

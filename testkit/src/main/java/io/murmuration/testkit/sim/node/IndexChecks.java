@@ -56,7 +56,7 @@ public final class IndexChecks {
         if (machine == null || !machine.hasState()) {
             return node.label() + " has no state";
         }
-        if (EntityState.in(machine.state()) == null || machine.members().featureLevel() < FeatureLevel.KEPT_WORK) {
+        if (EntityState.in(machine.state()) == null || machine.members().featureLevel() < FeatureLevel.LOGGED_RESULTS) {
             return null;
         }
         Object plain = node.state();

@@ -2,12 +2,12 @@ package io.murmuration.testkit.sim.node;
 
 import io.murmuration.actor.driver.ComparisonTurns;
 import io.murmuration.actor.driver.EntityScans;
-import io.murmuration.actor.driver.EvictionShares;
-import io.murmuration.actor.driver.LogDiskBudget;
+import io.murmuration.actor.memory.EvictionShares;
+import io.murmuration.actor.disk.LogDiskBudget;
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.actor.replica.NodeActivationHolds;
-import io.murmuration.core.model.time.LinkWindows;
+import io.murmuration.core.model.flow.LinkWindows;
 import io.murmuration.core.model.time.LostTime;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.profile.FaultProfile;

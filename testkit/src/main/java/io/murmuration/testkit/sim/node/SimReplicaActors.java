@@ -6,7 +6,7 @@ import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.driver.ElectionDriver;
-import io.murmuration.actor.driver.EvictionShares;
+import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.actor.driver.LogDriver;
 import io.murmuration.actor.driver.MachineDriver;
 import io.murmuration.actor.driver.ReplicaId;

@@ -1,6 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
-import io.murmuration.actor.driver.DiskSpace;
+import io.murmuration.actor.disk.DiskSpace;
 import java.util.EnumMap;
 import java.util.Map;
 

@@ -3,7 +3,7 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.actor.table.ChangesBudget;
 import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.TableMemory;
-import io.murmuration.core.model.time.LinkWindow;
+import io.murmuration.core.model.flow.LinkWindow;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.RowPage;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.Response;
@@ -138,7 +138,7 @@ final class LedgerModel {
             return account(leg.account()).balance();
         } else if (command instanceof Response<?, ?> response
                 && response.command() instanceof Receive receive
-                && Carrier.awaitedIn(States.cells(start)).contains(response.id())) {
+                && RequestOrAnswer.awaitedIn(States.cells(start)).contains(response.id())) {
             pending(receive.payer(), 0, -1);
             if (response.status() != Response.Status.ACCEPTED) {
                 move(receive.payer(), receive.amount(), CLEARING, true, 0);

@@ -229,7 +229,7 @@ public final class Shelves implements Workload {
             rows.put(ITEMS, isRefused(store) ? "" : key, new Item(store.weight()));
             model = model.plus(key, new Item(store.weight()));
         }
-        if (store.weight() == KEPT_WEIGHT && levelOf(rows) >= FeatureLevel.KEPT_WORK) {
+        if (store.weight() == KEPT_WEIGHT && levelOf(rows) >= FeatureLevel.LOGGED_RESULTS) {
             rows.keepOnRejection();
             return Applied.rejectedWith(new Shelf(model), new TooHeavy(store.ticket()));
         }
@@ -241,7 +241,7 @@ public final class Shelves implements Workload {
     /** What the model may expect depends on the level, which an application's fold does not see. */
     private static int levelOf(Rows rows) {
         return FoldRules.of(((EntityRows) rows).table()).keepsWork()
-                ? FeatureLevel.KEPT_WORK
+                ? FeatureLevel.LOGGED_RESULTS
                 : FeatureLevel.CHECKED_REPLAY;
     }
 
@@ -271,7 +271,7 @@ public final class Shelves implements Workload {
         Applied<Clerk, Void> result = Applied.of(
                         new Clerk(clerk.awaited().plus(meta.index()), clerk.surprised(), level))
                 .request(order.clerk(), new Store(store.shelf(), store.items(), store.weight(), meta.index()));
-        return clerk.level() >= FeatureLevel.KEPT_WORK && store.weight() % 3 == 0 ? result.delete() : result;
+        return clerk.level() >= FeatureLevel.LOGGED_RESULTS && store.weight() % 3 == 0 ? result.delete() : result;
     }
 
     private Applied<Clerk, Void> stored(Clerk clerk, Rows rows, Store store, Answer<Long> answer, Meta meta) {
@@ -289,7 +289,7 @@ public final class Shelves implements Workload {
     private boolean isExpected(Answer<Long> answer, Store store, Clerk clerk) {
         if (isRefused(store)) {
             // Another shard may have a lower level.
-            return !answer.accepted() && (answer.refused() || sharded || clerk.level() < FeatureLevel.KEPT_WORK);
+            return !answer.accepted() && (answer.refused() || sharded || clerk.level() < FeatureLevel.LOGGED_RESULTS);
         }
         Answer<Long> expected = store.weight() > WEIGHT_MAX
                 ? new Answer<>(Answer.Outcome.REJECTED, null, new TooHeavy(store.ticket()))

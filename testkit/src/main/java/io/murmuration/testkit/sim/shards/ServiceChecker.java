@@ -10,7 +10,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.spi.EntityState;
@@ -376,7 +376,7 @@ final class ServiceChecker implements SimObserver {
 
     private static void requireAnswered(Object state) {
         if (state instanceof EntityState<?> entities
-                && !Carrier.awaitedIn((Cells) entities.table()).isEmpty()) {
+                && !RequestOrAnswer.awaitedIn((Cells) entities.table()).isEmpty()) {
             throw Invariant.ANSWER_ONCE.violatedBy(
                     "All commands are delivered, but a request in " + state + " has no answer.");
         }

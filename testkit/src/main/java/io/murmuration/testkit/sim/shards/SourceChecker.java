@@ -50,7 +50,7 @@ final class SourceChecker {
         Payload payload = entry.payload() instanceof Payload.Aborted aborted
                 ? aborted.original()
                 : entry.payload().unevaluated();
-        if (payload instanceof Payload.MembersSet set && set.members().featureLevel() >= FeatureLevel.KEPT_WORK) {
+        if (payload instanceof Payload.MembersSet set && set.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS) {
             activations.putIfAbsent(group, entry.term());
         } else if (payload instanceof Payload.EffectCompleted completed) {
             Source.Dependency receiver = completed.receiver();

@@ -11,7 +11,7 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.FromCaller;
 import io.murmuration.machine.internal.InheritedLimits;
 import io.murmuration.machine.internal.PageQuery;
@@ -71,7 +71,7 @@ final class TracedService {
 
     /** A sent command. {@code position} orders those of one sender. */
     record Parcel(long id, int shard, String effectKey, long position, Sending sending, Command<?> command)
-            implements Command<Void>, Carrier.Traced {}
+            implements Command<Void>, RequestOrAnswer.Traced {}
 
     /** A query, or without one a read of the whole state. */
     record Look(int shard, @Nullable Query<?> query) implements Query<Answer> {}

@@ -125,7 +125,7 @@ final class LargeActionsTest implements HeapQuota {
     @Test
     void aSmallOrUnloggedResultNeedsNoClaim() {
         leader(FeatureLevel.LATEST).ask(null, new Act("a", "emit", 2));
-        leader(FeatureLevel.KEPT_WORK - 1).ask(null, new Act("a", "emit", 1_000));
+        leader(FeatureLevel.LOGGED_RESULTS - 1).ask(null, new Act("a", "emit", 1_000));
 
         assertThat(claims).isZero();
     }

@@ -68,7 +68,7 @@ final class LoggedCallsTest {
     }
 
     private LoneLeader leader(boolean onDisk) {
-        return new LoneLeader(folds, FeatureLevel.KEPT_WORK, onDisk);
+        return new LoneLeader(folds, FeatureLevel.LOGGED_RESULTS, onDisk);
     }
 
     private void assertSums(LoneLeader leader, String... expected) {

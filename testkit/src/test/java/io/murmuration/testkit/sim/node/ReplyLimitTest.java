@@ -89,7 +89,7 @@ final class ReplyLimitTest {
 
     @Test
     void aGroupAppliesSuchCommandsUntilItActivatesLevel8() {
-        LoneLeader leader = leader(FeatureLevel.KEPT_WORK);
+        LoneLeader leader = leader(FeatureLevel.LOGGED_RESULTS);
         Claim claim = new Claim("q", "other", 2 * LIMIT);
         assertThat(leader.ask(null, claim)).isInstanceOf(Payload.Proposed.class);
 

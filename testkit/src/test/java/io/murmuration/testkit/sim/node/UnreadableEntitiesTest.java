@@ -14,7 +14,7 @@ import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.driver.EntityScans;
-import io.murmuration.actor.driver.EvictionShares;
+import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.actor.driver.MachineDriver;
 import io.murmuration.actor.driver.ReplicaHost;
 import io.murmuration.actor.driver.ReplicaId;

@@ -133,7 +133,7 @@ final class ActivationScenariosTest {
     }
 
     private static boolean isActivated(SimNode node) {
-        return node.machine() != null && node.machine().members().featureLevel() == FeatureLevel.KEPT_WORK;
+        return node.machine() != null && node.machine().members().featureLevel() == FeatureLevel.LOGGED_RESULTS;
     }
 
     /** Three members that keep their whole log. Only Raft's rules are checked, because they fold differently. */
@@ -179,7 +179,7 @@ final class ActivationScenariosTest {
             pass(1);
             nodes().forEach(node -> node.post(ActorKind.GROUP, ActorKind.MACHINE, new SnapshotsMessage.TakeNow()));
             pass(1);
-            level = FeatureLevel.KEPT_WORK;
+            level = FeatureLevel.LOGGED_RESULTS;
             restart(nodes());
         }
 

@@ -37,7 +37,7 @@ final class SourcesTest {
 
     @Test
     void eachEntryNamesItsCauseAlsoWhenARestoredShardSendsADuplicate() {
-        start(FeatureLevel.KEPT_WORK);
+        start(FeatureLevel.LOGGED_RESULTS);
         UUID pause = new UUID(1, 1);
         var paused = first.service().admin().pauseDeliveries(pause, LONG, LONG);
         pass(2);
@@ -87,7 +87,7 @@ final class SourcesTest {
                 .withMessageContaining("needs feature level 7");
 
         simulation.nodes().forEach(operator::restart);
-        simulation.nodes().forEach(node -> node.featureLevel = FeatureLevel.KEPT_WORK);
+        simulation.nodes().forEach(node -> node.featureLevel = FeatureLevel.LOGGED_RESULTS);
         pass(60);
         assertThat(transfer("ann")).isCompleted();
         assertThat(sources(0)).containsValue(ANN);

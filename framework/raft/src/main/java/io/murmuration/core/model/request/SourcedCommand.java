@@ -10,7 +10,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a command, or a {@link KeyedCommand}, with its {@link Source}. It is logged from {@link FeatureLevel#KEPT_WORK}
+ * Wraps a command, or a {@link KeyedCommand}, with its {@link Source}. It is logged from {@link FeatureLevel#LOGGED_RESULTS}
  * on, as an {@link Encoded} with a reserved serializer id. The bytes are the command's serializer id, the length of the
  * source, the source, and the command.
  */

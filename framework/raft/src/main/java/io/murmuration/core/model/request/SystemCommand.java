@@ -56,7 +56,7 @@ public record SystemCommand(Kind kind, String target) {
 
     public int featureLevel() {
         if (kind == Kind.REBUILD_INDEX) {
-            return FeatureLevel.KEPT_WORK;
+            return FeatureLevel.LOGGED_RESULTS;
         }
         return kind == Kind.PROJECTION || kind == Kind.PURGE ? FeatureLevel.CHECKED_REPLAY : FeatureLevel.PENDING_WORK;
     }

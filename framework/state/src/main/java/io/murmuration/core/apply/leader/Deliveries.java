@@ -397,7 +397,7 @@ final class Deliveries {
         }
         head.succeeded = true;
         failing.remove(head);
-        boolean logsSources = state.members().featureLevel() >= FeatureLevel.KEPT_WORK;
+        boolean logsSources = state.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS;
         return new Payload.EffectCompleted(head.queue, head.id, result, logsSources ? receiver : null);
     }
 

@@ -3,7 +3,7 @@ package io.murmuration.core.apply.leader;
 import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.ManagedState;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.spi.Relayed;
 import java.util.Objects;
@@ -36,10 +36,10 @@ public enum Origin {
         if (effect == null ? !delivered : sent.received().apply(value) == null) {
             return ordinary;
         }
-        if (value instanceof Relayed<?> relayed && relayed.command() instanceof Carrier.Traced traced) {
+        if (value instanceof Relayed<?> relayed && relayed.command() instanceof RequestOrAnswer.Traced traced) {
             value = traced.command();
         }
-        Carrier<?> carrier = Carrier.in(value);
+        RequestOrAnswer<?> carrier = RequestOrAnswer.in(value);
         return carrier == null ? SENT_COMMAND : carrier instanceof Request<?> ? REQUEST : ANSWER;
     }
 }

@@ -7,7 +7,7 @@ import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.spi.Relayed;
@@ -40,7 +40,7 @@ public record SentCommands(Function<Object, @Nullable Object> received, int byte
         return new SentCommands(
                 effect -> entities
                                 && effect instanceof Command<?>
-                                && (effect instanceof Carrier<?> || !hasHandler.test(effect))
+                                && (effect instanceof RequestOrAnswer<?> || !hasHandler.test(effect))
                         ? effect
                         : largestAttempt(effect),
                 bytesMax);
@@ -57,7 +57,7 @@ public record SentCommands(Function<Object, @Nullable Object> received, int byte
         for (int at = 0; at < actions.size(); at++) {
             ManagedTables.Prepared each = actions.get(at);
             if (each.value() != null && each.action() instanceof Action.Emit emit) {
-                if (each.value().size() > bytesMax / 2 && Carrier.in(emit.effect()) instanceof Request<?> request) {
+                if (each.value().size() > bytesMax / 2 && RequestOrAnswer.in(emit.effect()) instanceof Request<?> request) {
                     return String.format(
                             Locale.ROOT,
                             "The command was not applied, because it requests a %s of %,d bytes, which exceeds"
@@ -71,7 +71,7 @@ public record SentCommands(Function<Object, @Nullable Object> received, int byte
                 String excess = command == null ? null : excess(command, codec);
                 if (excess != null) {
                     return "The command was not applied, because it sends " + excess
-                            + (Carrier.in(emit.effect()) == null
+                            + (RequestOrAnswer.in(emit.effect()) == null
                                     ? ". Send several smaller commands."
                                     : ". Return a smaller reply.");
                 }

@@ -11,7 +11,7 @@ import io.murmuration.core.apply.result.ResultWriter;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
-import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.SchemaChange.Step;
@@ -216,7 +216,7 @@ final class SpeculativeState {
     }
 
     private static boolean isAnswered(PreparedEntry next, Object command) {
-        return Carrier.in(command) instanceof Request<?>
+        return RequestOrAnswer.in(command) instanceof Request<?>
                 || (next.payload() instanceof Payload.Proposed && !(command instanceof Relayed<?>));
     }
 

@@ -1,4 +1,4 @@
-package io.murmuration.actor.driver;
+package io.murmuration.actor.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,8 @@
-package io.murmuration.actor.driver;
+package io.murmuration.actor.memory;
 
-import static io.murmuration.actor.driver.EvictionShares.UNCHANGED;
+import static io.murmuration.actor.memory.EvictionShares.UNCHANGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.actor.memory.MemoryUse;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,4 +1,4 @@
-package io.murmuration.core.model.time;
+package io.murmuration.core.model.flow;
 
 /**
  * Measures how long the work of a pipeline takes, one item at a time. It reports the shorter of the last two times,

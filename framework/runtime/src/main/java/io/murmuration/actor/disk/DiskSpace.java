@@ -1,4 +1,4 @@
-package io.murmuration.actor.driver;
+package io.murmuration.actor.disk;
 
 import io.murmuration.actor.StatusPart;
 import io.murmuration.core.model.DiskLevel;
@@ -84,7 +84,7 @@ public final class DiskSpace {
     }
 
     /** What one replica may have to write before it can free anything. */
-    final class Claim {
+    public final class Claim {
         private final Use use;
         private final Runnable levelChanged;
         private volatile long bytes;
@@ -99,11 +99,11 @@ public final class DiskSpace {
             this.levelChanged = levelChanged;
         }
 
-        void set(long needed) {
+        public void set(long needed) {
             bytes = needed;
         }
 
-        void beginSave(long size) {
+        public void beginSave(long size) {
             synchronized (DiskSpace.this) {
                 savingBytes = size;
                 savingUntil = Long.MAX_VALUE;
@@ -111,25 +111,25 @@ public final class DiskSpace {
             }
         }
 
-        void endSave() {
+        public void endSave() {
             synchronized (DiskSpace.this) {
                 bytes = savingBytes;
                 savingUntil = measurements + DELETION_MEASUREMENTS;
             }
         }
 
-        DiskSpace space() {
+        public DiskSpace space() {
             return DiskSpace.this;
         }
 
-        void release() {
+        public void release() {
             synchronized (DiskSpace.this) {
                 claims.remove(this);
             }
         }
     }
 
-    synchronized Claim claim(Use use, Runnable levelChanged) {
+    public synchronized Claim claim(Use use, Runnable levelChanged) {
         Claim claim = new Claim(use, levelChanged);
         claims.add(claim);
         return claim;
@@ -265,28 +265,28 @@ public final class DiskSpace {
     }
 
     /** Whether a plain state is so small that all such states together fit into a margin. */
-    boolean isExempt(long snapshotBytes) {
+    public boolean isExempt(long snapshotBytes) {
         return snapshotBytes <= exemptBytes;
     }
 
     /** A change in the size of a state that is too small to report. */
-    long negligibleBytes() {
+    public long negligibleBytes() {
         return Math.max(1, exemptBytes / 16);
     }
 
     /** Whether the size of a state cannot matter, so that it need not be measured. */
-    boolean fitsAnyState() {
+    public boolean fitsAnyState() {
         Volume volume = snapshots;
         return status.level() == DiskLevel.AMPLE && (volume.totalBytes() == 0 || volume.freeBytes() > ANY_STATE_BYTES);
     }
 
     /** The factor by which a state of this size may be measured less often. */
-    long measuringStretch(long stateBytes) {
+    public long measuringStretch(long stateBytes) {
         long stretch = snapshots.freeBytes() / Math.max(1, stateBytes) / FREE_STATES_PER_STRETCH;
         return status.level() == DiskLevel.AMPLE ? Math.max(1, Math.min(STRETCH_MAX, stretch)) : 1;
     }
 
-    synchronized void snapshotFails(String group, boolean fails) {
+    public synchronized void snapshotFails(String group, boolean fails) {
         if (fails) {
             unsaved.add(group);
         } else {
@@ -298,7 +298,7 @@ public final class DiskSpace {
      * Counts what a log has appended, and returns what it may still append regardless of its limit. That is nothing
      * unless its snapshot does not fit, which only logged deletions can change.
      */
-    long overdraftAfter(String group, long appendedBytes) {
+    public long overdraftAfter(String group, long appendedBytes) {
         if (!status.level().reaches(DiskLevel.FULL)) {
             return 0;
         }
@@ -308,34 +308,34 @@ public final class DiskSpace {
         }
     }
 
-    long snapshotNanos() {
+    public long snapshotNanos() {
         return snapshotNanos;
     }
 
     /** A save that ran out of space could stall the journal meanwhile. */
-    synchronized boolean fitsSnapshot(long bytes) {
+    public synchronized boolean fitsSnapshot(long bytes) {
         return snapshots.totalBytes() == 0
                 || snapshots.freeBytes() > bytes + Math.min(bytes, snapshots.marginBytes()) / 4;
     }
 
-    long freeForTables() {
+    public long freeForTables() {
         return tables.freeBytes();
     }
 
     /** Records that a download did not fit into the space that was free when it began. */
-    synchronized void postponeDownload(String group, long downloadedBytes, long freeBefore) {
+    public synchronized void postponeDownload(String group, long downloadedBytes, long freeBefore) {
         long wanted = Math.min(freeBefore, tables.freeBytes() + downloadedBytes + tables.marginBytes())
                 + tables.marginBytes() / 2;
         postponed.put(group, new Postponed(downloadedBytes, wanted, measurements + DOWNLOAD_PAUSE_MEASUREMENTS));
     }
 
     /** Each futile download would exhaust this node and slow the leader's commands. */
-    synchronized boolean mayDownload(String group, long bytes) {
+    public synchronized boolean mayDownload(String group, long bytes) {
         return postponed.computeIfPresent(group, (name, last) -> bytes < last.downloadedBytes() ? null : last) == null;
     }
 
     /** Whether the download of a table is about to take the journal's last space. */
-    boolean isFilledBy(long downloadedBytes) {
+    public boolean isFilledBy(long downloadedBytes) {
         Volume volume = tables;
         return volume.freeBytes() < Math.min(volume.marginBytes() / 2, downloadedBytes);
     }

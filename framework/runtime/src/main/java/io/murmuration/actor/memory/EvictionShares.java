@@ -1,9 +1,5 @@
-package io.murmuration.actor.driver;
+package io.murmuration.actor.memory;
 
-import io.murmuration.actor.memory.Heap;
-import io.murmuration.actor.memory.MemoryPool;
-import io.murmuration.actor.memory.MemoryUse;
-import io.murmuration.actor.memory.NodeMemory;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.DoubleSupplier;
@@ -16,13 +12,13 @@ import java.util.function.LongSupplier;
 public final class EvictionShares {
 
     /** Returned by {@link Part#adjust} when the previous share still applies. */
-    static final long UNCHANGED = -1;
+    public static final long UNCHANGED = -1;
 
     private static final long ADJUST_INTERVAL_NANOS = 100_000_000;
 
     private final NodeMemory node;
     private final ScanBudget scans;
-    private final FeedLimitWarning.Logged feedLimits = new FeedLimitWarning.Logged();
+    private final LoggedFeedLimits feedLimits = new LoggedFeedLimits();
     private final LongSupplier clock;
     private final List<Part> parts = new CopyOnWriteArrayList<>();
     private volatile long sweptAt;
@@ -49,18 +45,18 @@ public final class EvictionShares {
     }
 
     /** The same for a holder that may borrow. Any thread may ask for its weight. */
-    Part join(MemoryUse use, DoubleSupplier weight, Runnable wake) {
+    public Part join(MemoryUse use, DoubleSupplier weight, Runnable wake) {
         Part part = new Part(node.pool(use), weight, wake);
         parts.add(part);
         return part;
     }
 
-    int replicas() {
+    public int replicas() {
         return node.pool(MemoryUse.WATCHES).accounts();
     }
 
     /** Whether the logs exceed their limit. */
-    boolean isFull() {
+    public boolean isFull() {
         return node.pool(MemoryUse.LOGS).isFull();
     }
 
@@ -116,12 +112,12 @@ public final class EvictionShares {
         }
 
         /** Reports what the owner holds after an eviction. */
-        void count(long bytes) {
+        public void count(long bytes) {
             account.set(bytes);
         }
 
         /** The share that {@link #adjust} has returned last. */
-        long share() {
+        public long share() {
             return share;
         }
 
@@ -141,18 +137,18 @@ public final class EvictionShares {
             }
         }
 
-        void leave() {
+        public void leave() {
             parts.remove(this);
             account.set(0);
             account.close();
         }
     }
 
-    ScanBudget scans() {
+    public ScanBudget scans() {
         return scans;
     }
 
-    FeedLimitWarning.Logged feedLimits() {
+    public LoggedFeedLimits feedLimits() {
         return feedLimits;
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <C> the type of the requested command
  */
-public sealed interface Carrier<C> extends Command<Void> permits Request, Response {
+public sealed interface RequestOrAnswer<C> extends Command<Void> permits Request, Response {
     /** The simulator's wrapper around a relayed command, which must fail as that command would. */
     interface Traced {
         /** The wrapped command. */
@@ -52,9 +52,9 @@ public sealed interface Carrier<C> extends Command<Void> permits Request, Respon
     }
 
     /** The carrier that a value is or relays, or null. */
-    static @Nullable Carrier<?> in(@Nullable Object value) {
+    static @Nullable RequestOrAnswer<?> in(@Nullable Object value) {
         Object own = value instanceof Relayed<?> relayed ? relayed.command() : value;
-        return own instanceof Carrier<?> carrier ? carrier : null;
+        return own instanceof RequestOrAnswer<?> carrier ? carrier : null;
     }
 
     /** The ids of the requests whose senders await an answer. */

@@ -1,7 +1,7 @@
-package io.murmuration.actor.driver;
+package io.murmuration.actor.memory;
 
 /** Limits the old states that the scans of all feeds on a node keep in the heap. One may exceed it. Thread-safe. */
-final class ScanBudget {
+public final class ScanBudget {
     private final long bytesMax;
     private long held;
 
@@ -10,17 +10,17 @@ final class ScanBudget {
     }
 
     /** What to take while a state's size is unknown, so that only one is encoded at a time. */
-    long unknownBytes() {
+    public long unknownBytes() {
         return bytesMax / 2 + 1;
     }
 
-    synchronized boolean take(long bytes) {
+    public synchronized boolean take(long bytes) {
         boolean fits = held == 0 || held + bytes <= bytesMax;
         held += fits ? bytes : 0;
         return fits;
     }
 
-    synchronized void add(long bytes) {
+    public synchronized void add(long bytes) {
         held += bytes;
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
  * Holds the leader's next batch until the Machine has folded it in a dry run. At most one request is outstanding, and
  * its result counts only if nothing else was appended meanwhile. Not thread-safe.
  */
-final class DryRunGate {
+final class PendingDryRun {
     /** The most entries in one request, so that the Machine answers health probes in between. */
     static final int ENTRIES_MAX = 256;
 

@@ -1,4 +1,4 @@
-package io.murmuration.core.model.time;
+package io.murmuration.core.model.flow;
 
 /**
  * Tells distance from load, as TCP Vegas does: the shortest recent round trip is what the network and an idle disk

@@ -1,4 +1,5 @@
-package io.murmuration.core.model.time;
+package io.murmuration.core.model.flow;
+import io.murmuration.core.model.time.Deadline;
 
 /**
  * Decides whether a queue refuses a new request, from the rate at which it has served earlier ones. A request may wait

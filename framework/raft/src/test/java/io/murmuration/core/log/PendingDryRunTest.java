@@ -24,7 +24,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The leader appends a batch only as the Machine's dry run has decided. */
-class DryRunGateTest {
+class PendingDryRunTest {
     private static final Moment AT = new Moment(0, 1_000);
     private static final Reply.Aborted THREW = new Reply.Aborted(Reply.Aborted.Cause.FOLD_THREW, "threw");
 

@@ -1,4 +1,4 @@
-package io.murmuration.core.model.time;
+package io.murmuration.core.model.flow;
 
 import java.util.ArrayDeque;
 

@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a group of entities below {@link FeatureLevel#KEPT_WORK} until its members have shown equal states. From that
+ * Keeps a group of entities below {@link FeatureLevel#LOGGED_RESULTS} until its members have shown equal states. From that
  * level on, a leader that has diverged would overwrite the values of the others. It lasts for one term. Not
  * thread-safe.
  */
-final class StateGate {
+final class EqualStatesCheck {
 
     /** For how many election timeouts equal hashes count. A member may diverge while the activation is held up. */
     static final long VALID_TIMEOUTS = 10;
@@ -34,7 +34,7 @@ final class StateGate {
     private static final long PAUSE_NANOS_MAX = 3_600_000_000_000L;
     private static final int REASON_CHARS_MAX = 1_200;
     private static final String STAYS =
-            "The group serves, but does not activate feature level " + FeatureLevel.KEPT_WORK + ", because ";
+            "The group serves, but does not activate feature level " + FeatureLevel.LOGGED_RESULTS + ", because ";
 
     private enum Phase {
         /** A comparison begins once all members have confirmed the level, so that none runs while one is down. */
@@ -58,7 +58,7 @@ final class StateGate {
     private List<String> missing = List.of();
     private @Nullable String problem;
 
-    StateGate(LogState state) {
+    EqualStatesCheck(LogState state) {
         this.state = state;
     }
 

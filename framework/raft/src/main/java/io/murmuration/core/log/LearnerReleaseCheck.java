@@ -16,7 +16,7 @@ import java.util.Map;
  * <p>The {@link Rollout} protects only voters, so the learner must have checked the log's last entry. Once it has
  * checked an earlier one, the queue is briefly held for that.
  */
-final class PromotionGate {
+final class LearnerReleaseCheck {
     /** After a hold of T that has not sufficed, commands pass for this many T. */
     private static final long PAUSE_TIMEOUTS = 10;
 
@@ -37,7 +37,7 @@ final class PromotionGate {
     private long heldUntil = Deadline.NEVER;
     private long mayHoldAt;
 
-    PromotionGate(LogState state, Replication replication, Rollout rollout, long term, long now) {
+    LearnerReleaseCheck(LogState state, Replication replication, Rollout rollout, long term, long now) {
         this.state = state;
         this.replication = replication;
         this.rollout = rollout;

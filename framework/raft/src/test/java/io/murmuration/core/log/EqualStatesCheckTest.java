@@ -17,7 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** An existing group of entities activates logged results only if its members have equal states. */
-final class StateGateTest {
+final class EqualStatesCheckTest {
 
     private static final long T = Logs.T.toNanos();
     private static final Members THREE = Logs.members("a", "b", "l");
@@ -68,11 +68,11 @@ final class StateGateTest {
         assertThat(problem()).contains("b: It is broken. Fix", FoldedEntries.OVERRIDE);
         compare(B_DIFFERS);
         announce(1);
-        assertThat(pause()).isEqualTo(StateGate.DIFFERENCE_RETRY_TIMEOUTS);
+        assertThat(pause()).isEqualTo(EqualStatesCheck.DIFFERENCE_RETRY_TIMEOUTS);
 
         compare(B_DIFFERS);
         announce(3);
-        assertThat(pause()).isEqualTo(StateGate.RETRY_TIMEOUTS);
+        assertThat(pause()).isEqualTo(EqualStatesCheck.RETRY_TIMEOUTS);
     }
 
     @Test
@@ -104,7 +104,7 @@ final class StateGateTest {
         lead(THREE.withFeatureLevel(6));
         down = "b";
         compare(EQUAL);
-        while (now < 2 * StateGate.VALID_TIMEOUTS * T) {
+        while (now < 2 * EqualStatesCheck.VALID_TIMEOUTS * T) {
             tick();
         }
         assertThat(log.comparison()).isZero();

@@ -1,4 +1,4 @@
-package io.murmuration.core.model.time;
+package io.murmuration.core.model.flow;
 
 /**
  * Tells a slow peer from a narrow link while the answers of a {@link LinkWindow} are late. The link drains, and then

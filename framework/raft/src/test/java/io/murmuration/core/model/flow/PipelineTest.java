@@ -1,4 +1,4 @@
-package io.murmuration.core.model.time;
+package io.murmuration.core.model.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,9 @@
-package io.murmuration.actor.driver;
+package io.murmuration.actor.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.actor.driver.DiskSpace.Use;
-import io.murmuration.actor.driver.DiskSpace.Volume;
+import io.murmuration.actor.disk.DiskSpace.Use;
+import io.murmuration.actor.disk.DiskSpace.Volume;
 import io.murmuration.core.model.DiskLevel;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

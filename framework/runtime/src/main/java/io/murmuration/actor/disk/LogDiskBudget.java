@@ -1,4 +1,4 @@
-package io.murmuration.actor.driver;
+package io.murmuration.actor.disk;
 
 import io.murmuration.actor.memory.RecentWrites;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -61,7 +61,7 @@ public final class LogDiskBudget {
         }
 
         /** What compaction aims at. The weighted share applies only once the logs hold half of the budget. */
-        long routineShare() {
+        public long routineShare() {
             return held.get() > bytesMax.getAsLong() / 2
                     ? Math.min(limit(), (long) (weight() * equalShare()))
                     : limit();
@@ -71,19 +71,19 @@ public final class LogDiskBudget {
          * How many equal shares the log may routinely use: half of all if it alone is written. The weights average at
          * most 1.5, and logs aim at half of their shares. Any thread may call this.
          */
-        double weight() {
+        public double weight() {
             return Math.max(1, parts.get() * writer.fraction() / 2);
         }
 
-        long equalShare() {
+        public long equalShare() {
             return Math.max(Math.min(SHARE_BYTES_MIN, bytesMax.getAsLong()), bytesMax.getAsLong() / parts.get());
         }
 
-        long limit() {
+        public long limit() {
             return Math.max(equalShare(), bytesMax.getAsLong() - (held.get() - counted));
         }
 
-        void leave() {
+        public void leave() {
             held.addAndGet(-counted);
             parts.decrementAndGet();
         }
