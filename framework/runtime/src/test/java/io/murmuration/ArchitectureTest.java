@@ -168,7 +168,8 @@ final class ArchitectureTest {
                     "wait",
                     "metrics")
             .whereLayer("replica")
-            .mayOnlyAccessLayers("memory", "disk", "dispatch", "table", "messages", "driver", "format", "transport", "metrics")
+            .mayOnlyAccessLayers(
+                    "memory", "disk", "dispatch", "table", "messages", "driver", "format", "transport", "metrics")
             .whereLayer("group")
             .mayOnlyAccessLayers(
                     "memory",

@@ -75,10 +75,11 @@ final class AtomicCommandsTest {
                             .onRows(Exceed.class, AtomicCommandsTest::exceed))
             .kind(
                     "queues",
-                    Entities.startingFrom(0, Drain.class, Drain::key).onRows(Drain.class, (count, rows, drain, meta) -> {
-                        rows.call(new Take(drain.key(), "worker"));
-                        return Applied.of(count + 1, "x".repeat(140_000));
-                    }))
+                    Entities.startingFrom(0, Drain.class, Drain::key)
+                            .onRows(Drain.class, (count, rows, drain, meta) -> {
+                                rows.call(new Take(drain.key(), "worker"));
+                                return Applied.of(count + 1, "x".repeat(140_000));
+                            }))
             .publishing(String.class, Duration.ofDays(1), 1 << 24)
             .kind(
                     "bookings",

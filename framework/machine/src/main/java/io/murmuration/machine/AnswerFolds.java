@@ -1,6 +1,5 @@
 package io.murmuration.machine;
 
-import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.Incarnations;
@@ -9,6 +8,7 @@ import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.Request;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.spi.EntityState;
 import java.util.List;
@@ -81,8 +81,8 @@ final class AnswerFolds {
         }
         Kind kind = Kinds.of(state.schema()).named(response.kind());
         var fold = (Answer.Fold<E, Object, Object>) kind.answerFold(response.commandType());
-        EntityFold<E, Object, Void> ofSender = new EntityFold<>((entity, rows, any, at) ->
-                fold.apply(entity, rows, response.command(), response.answer(cells.rules().keepsWork()), at));
+        EntityFold<E, Object, Void> ofSender = new EntityFold<>((entity, rows, any, at) -> fold.apply(
+                entity, rows, response.command(), response.answer(cells.rules().keepsWork()), at));
         EntityState<E> answered = state.with(cells.with(pending, null, meta.index()));
         String former = Incarnations.ifDeleted(cells, response, pending);
         Applied<Entities<E>, Void> result = former == null

@@ -1,7 +1,7 @@
 package io.murmuration.machine;
 
-import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Request;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import java.util.Objects;
 import java.util.Optional;
 

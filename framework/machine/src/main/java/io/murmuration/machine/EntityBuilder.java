@@ -1,7 +1,6 @@
 package io.murmuration.machine;
 
 import io.murmuration.machine.internal.CallTargets;
-import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.IndexSpec;
 import io.murmuration.machine.internal.KeyedQuery;
 import io.murmuration.machine.internal.Kind;
@@ -10,6 +9,7 @@ import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.PageSource;
 import io.murmuration.machine.internal.Partitions;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.TableSpec;
 import io.murmuration.machine.spi.EntitySchema;
 import io.murmuration.machine.spi.EntityState;

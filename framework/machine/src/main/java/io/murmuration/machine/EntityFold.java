@@ -33,7 +33,8 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
         if (key == null) {
             return FoldWarnings.refused(state, command, InvalidKeys.OF_ENTITY);
         }
-        return applyCommand(state, Objects.requireNonNull(Kinds.of(state.schema()).ofCommand(command)), key, command, meta);
+        return applyCommand(
+                state, Objects.requireNonNull(Kinds.of(state.schema()).ofCommand(command)), key, command, meta);
     }
 
     /** Applies a command, or an answer whose sender still exists. */
@@ -43,7 +44,9 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
         return step.hasInvalidKey() ? step.refuse() : step.settle().store(null);
     }
 
-    /** Applies a command that another fold has called. A rejection changes nothing, and ends that fold's command too. */
+    /**
+     * Applies a command that another fold has called. A rejection changes nothing, and ends that fold's command too.
+     */
     @Override
     @SuppressWarnings("unchecked") // a fold only receives its own commands and entities
     public Applied<?, ?> call(EntityState<?> state, Kind kind, String key, Object command, Meta meta, Calls caller) {
@@ -169,10 +172,13 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
                     stored == null && !rows.hasPut() && state.table().isUnchanged(kind.initial(), result.state());
             boolean deleted = result.actions().contains(new Action.Delete());
             E after = staysAbsent || deleted ? null : result.state();
-            boolean tracked = kind.sendsRequests() && FoldRules.of(state.table()).keepsWork();
-            String sender = former != null || (tracked && (stored != null || after != null)) ? former : Incarnations.ANY;
-            List<Action> actions =
-                    result.actions().isEmpty() ? List.of() : scoped(result.actions(), key, sender, kind, kinds, rows, meta);
+            boolean tracked =
+                    kind.sendsRequests() && FoldRules.of(state.table()).keepsWork();
+            String sender =
+                    former != null || (tracked && (stored != null || after != null)) ? former : Incarnations.ANY;
+            List<Action> actions = result.actions().isEmpty()
+                    ? List.of()
+                    : scoped(result.actions(), key, sender, kind, kinds, rows, meta);
             if (deleted && rows.deleteAll()) {
                 actions.add(Maintenance.SWEEP.timer());
             }
@@ -185,7 +191,8 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
                 rows.reindexEntity(cell, after, meta.version());
             }
             EntityTable.Slot current = rows.table() == state.table() ? slot : kind.slot(rows.table(), key, cell);
-            return finish(state.with(current.with(after, meta.index())), rows, result, actions, called ? meta.step() : 0);
+            return finish(
+                    state.with(current.with(after, meta.index())), rows, result, actions, called ? meta.step() : 0);
         }
     }
 

@@ -1,9 +1,9 @@
 package io.murmuration.machine;
 
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.EntityTable;
 import java.lang.reflect.Proxy;

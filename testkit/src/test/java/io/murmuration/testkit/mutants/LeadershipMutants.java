@@ -82,8 +82,7 @@ final class LeadershipMutants {
                                 "if (phase == Phase.LEVELLING && to != null) {")
                         .caughtByUnitTest(HAND_OVERS + "proposalsAreHeldBeforeAndAfterTheTargetCatchesUp"),
                 Mutant.of("proposals accepted during a transfer", "thesis 3.10", "the target never catches up")
-                        .patch(
-                                "core/log/BatchGate.java", "holders.transfer().holdsBack()", "false")
+                        .patch("core/log/BatchGate.java", "holders.transfer().holdsBack()", "false")
                         .caughtByUnitTest(HAND_OVERS + "proposalsAreHeldBeforeAndAfterTheTargetCatchesUp"),
                 Mutant.of("successor cannot win", "stalls", "a leader steps down although no other node can be elected")
                         .patch(

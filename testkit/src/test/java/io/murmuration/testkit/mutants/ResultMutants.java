@@ -72,7 +72,10 @@ final class ResultMutants {
                         .caughtBy("MANAGED_STATE", "TIMER_ONCE")
                         .from(2),
                 Mutant.of("command overtakes an upgrade", SOURCE, "it folds a state of the old version")
-                        .patch("core/apply/leader/Admission.java", "upgrades.refusal(Objects.requireNonNull(next.command()))", "null")
+                        .patch(
+                                "core/apply/leader/Admission.java",
+                                "upgrades.refusal(Objects.requireNonNull(next.command()))",
+                                "null")
                         .withFaults(DICE + "UPGRADE")
                         .caughtBy("MACHINE_VERSION")
                         .from(9),

@@ -335,7 +335,8 @@ final class LeaderScript {
     <R> CompletionStage<R> sendToShard(int shard, Command<R> command, Duration timeout) {
         Command<?> any = command;
         if (any instanceof FromEntry<?> from) {
-            Source source = level() < FeatureLevel.LOGGED_RESULTS ? null : new Source.Dependency(from.group(), from.index());
+            Source source =
+                    level() < FeatureLevel.LOGGED_RESULTS ? null : new Source.Dependency(from.group(), from.index());
             replica.appended.add(proposed(SourcedCommand.wrap(source, encoded(from.command()))));
             return sent.computeIfAbsent(sequence, first -> new CompletableFuture<>())
                     .thenApply(reply -> (R) new FromEntry.Logged<>(DrivenReplica.GROUP, lastIndex, reply));

@@ -1,8 +1,8 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.time.Deadline;
 import io.murmuration.core.model.flow.LinkWindow;
 import io.murmuration.core.model.flow.RoundTrips;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayDeque;
 
 /**

@@ -1,8 +1,8 @@
 package io.murmuration.core.log;
 
 import io.murmuration.core.model.ClientRpc;
-import io.murmuration.core.model.time.Deadline;
 import io.murmuration.core.model.flow.LoadShedder;
+import io.murmuration.core.model.time.Deadline;
 import org.jspecify.annotations.Nullable;
 
 /**

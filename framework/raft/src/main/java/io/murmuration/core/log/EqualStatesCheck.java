@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a group of entities below {@link FeatureLevel#LOGGED_RESULTS} until its members have shown equal states. From that
- * level on, a leader that has diverged would overwrite the values of the others. It lasts for one term. Not
+ * Keeps a group of entities below {@link FeatureLevel#LOGGED_RESULTS} until its members have shown equal states. From
+ * that level on, a leader that has diverged would overwrite the values of the others. It lasts for one term. Not
  * thread-safe.
  */
 final class EqualStatesCheck {

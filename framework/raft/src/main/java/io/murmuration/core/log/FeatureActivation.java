@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Announcements only start the attempt: a member may have been stopped and rolled back since it sent one. The leader
  * then asks all members, and appends the activation only if all of them confirm within one election timeout. The
- * activation is a configuration entry, so it never overlaps with a membership change. A {@link EqualStatesCheck} may hold the
- * level back.
+ * activation is a configuration entry, so it never overlaps with a membership change. A {@link EqualStatesCheck} may
+ * hold the level back.
  */
 final class FeatureActivation {
 

@@ -6,9 +6,9 @@ import io.murmuration.core.model.time.Deadline;
 
 /**
  * Tracks the entries that each replica of a machine of entities folds for itself, which are those before the activation
- * of {@link FeatureLevel#LOGGED_RESULTS}. Later releases may fold differently, so a snapshot replaces these entries as soon
- * as the activation is applied. Only the log's own configurations decide that, so it continues after a restart. Not
- * thread-safe.
+ * of {@link FeatureLevel#LOGGED_RESULTS}. Later releases may fold differently, so a snapshot replaces these entries as
+ * soon as the activation is applied. Only the log's own configurations decide that, so it continues after a restart.
+ * Not thread-safe.
  */
 public final class FoldedEntries {
 

@@ -35,7 +35,6 @@ import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.time.Deadline;
-import io.murmuration.core.model.flow.Pipeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -205,7 +204,8 @@ final class Leader {
 
     /** A fold may decide by the caller, so it must not take such a command for one of the application's own. */
     private boolean losesCaller(Proposal proposal) {
-        return SourcedCommand.hasCaller(proposal.command()) && state.members().featureLevel() < FeatureLevel.LOGGED_RESULTS;
+        return SourcedCommand.hasCaller(proposal.command())
+                && state.members().featureLevel() < FeatureLevel.LOGGED_RESULTS;
     }
 
     private boolean isActive(Encoded command) {

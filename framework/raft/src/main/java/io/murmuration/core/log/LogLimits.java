@@ -185,7 +185,8 @@ final class LogLimits {
         LogTail tail = state.tail();
         long unapplied = tail.bytesAfter(state.applied());
         // One result may exceed any limit, and waiting frees nothing once the Machine has applied all that it can.
-        boolean exempt = state.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS && state.applied() >= state.commit();
+        boolean exempt =
+                state.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS && state.applied() >= state.commit();
         long held = mayOutgrowHeap() ? unapplied : tail.bytes();
         return (exempt || held + added <= 2 * state.settings().logBytesMax())
                 && tail.bytesAfter(state.durability().durable()) <= waitingBytesMax()

@@ -1,8 +1,8 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.time.Deadline;
 import io.murmuration.core.model.flow.LargeEntryLine;
 import io.murmuration.core.model.flow.LinkWindow;
+import io.murmuration.core.model.time.Deadline;
 import org.jspecify.annotations.Nullable;
 
 /** Holds one place in a {@link LargeEntryLine}, and tells when to ask for it again. Not thread-safe. */

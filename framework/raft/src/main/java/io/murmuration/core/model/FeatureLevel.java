@@ -35,8 +35,8 @@ public final class FeatureLevel {
 
     /**
      * The leader of a machine of entities logs each command's result, and the group stores its schema. A timer or an
-     * effect's result whose fold fails is kept for a retry, and an answer never reaches a later entity with its sender's
-     * key.
+     * effect's result whose fold fails is kept for a retry, and an answer never reaches a later entity with its
+     * sender's key.
      */
     public static final int LOGGED_RESULTS = 7;
 

@@ -150,8 +150,8 @@ public sealed interface StoreRecord {
     record LineageNoted(Lineage lineage) implements StoreRecord {}
 
     /**
-     * What archivers need of this log, from {@link FeatureLevel#LOGGED_RESULTS} on. Repeated before each base, after the
-     * lineage, whose record is never deleted before a later base.
+     * What archivers need of this log, from {@link FeatureLevel#LOGGED_RESULTS} on. Repeated before each base, after
+     * the lineage, whose record is never deleted before a later base.
      *
      * @param index they may lack the entries after this one
      * @param graceNanos how long a purge waits for them

@@ -2,8 +2,8 @@ package io.murmuration.core.snapshot;
 
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotPull;
-import io.murmuration.core.model.time.Deadline;
 import io.murmuration.core.model.flow.LinkWindow;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.murmuration.actor.driver;
-import io.murmuration.actor.memory.ScanBudget;
 
 import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.memory.ScanBudget;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Machine;

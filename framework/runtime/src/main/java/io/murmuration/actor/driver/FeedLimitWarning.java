@@ -6,8 +6,6 @@ import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.feed.FeedView;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.MachineOptions;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Warns when a replica starts that the heap keeps less of its feed than was declared. Each replica that starts on the

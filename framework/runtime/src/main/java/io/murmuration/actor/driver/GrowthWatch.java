@@ -1,7 +1,7 @@
 package io.murmuration.actor.driver;
-import io.murmuration.actor.disk.DiskSpace;
 
 import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.disk.DiskSpace;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.HeapData;
 import io.murmuration.core.apply.StateSize;

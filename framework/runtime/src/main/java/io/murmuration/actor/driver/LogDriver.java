@@ -1,7 +1,4 @@
 package io.murmuration.actor.driver;
-import io.murmuration.actor.disk.LogDiskBudget;
-import io.murmuration.actor.disk.DiskSpace;
-import io.murmuration.actor.memory.EvictionShares;
 
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
@@ -11,6 +8,9 @@ import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.disk.DiskSpace;
+import io.murmuration.actor.disk.LogDiskBudget;
+import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.core.log.ArchiveReads;
 import io.murmuration.core.log.Effect;

@@ -1,6 +1,4 @@
 package io.murmuration.actor.driver;
-import io.murmuration.actor.disk.DiskSpace;
-import io.murmuration.actor.memory.EvictionShares;
 
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.LogMessage;
@@ -11,6 +9,8 @@ import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.TableView;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.disk.DiskSpace;
+import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.actor.table.TableEngine;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.FoldFailed;

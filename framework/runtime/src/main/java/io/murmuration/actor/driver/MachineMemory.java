@@ -1,7 +1,7 @@
 package io.murmuration.actor.driver;
-import io.murmuration.actor.memory.EvictionShares;
 
 import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.actor.memory.MemoryPool;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.memory.MemoryView;

@@ -1,11 +1,11 @@
 package io.murmuration.actor.driver;
-import io.murmuration.actor.disk.DiskSpace;
 
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.PurgeStep;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.disk.DiskSpace;
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.memory.HeapClaim;
 import io.murmuration.actor.memory.MemoryUse;

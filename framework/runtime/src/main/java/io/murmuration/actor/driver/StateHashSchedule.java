@@ -1,8 +1,8 @@
 package io.murmuration.actor.driver;
-import io.murmuration.actor.memory.EvictionShares;
 
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.ResultTracker;
 import io.murmuration.core.model.StoreRecord.StateNoted;

@@ -52,8 +52,9 @@ public final class GatewayArchive {
         } else if (state.schema() == null) {
             readiness = Readiness.PLAIN_STATE;
         } else {
-            readiness =
-                    state.members().featureLevel() < FeatureLevel.LOGGED_RESULTS ? Readiness.LOW_LEVEL : Readiness.NO_SCHEMA;
+            readiness = state.members().featureLevel() < FeatureLevel.LOGGED_RESULTS
+                    ? Readiness.LOW_LEVEL
+                    : Readiness.NO_SCHEMA;
         }
         return new Applied(state.applied(), readiness);
     }

@@ -1,8 +1,8 @@
 package io.murmuration.actor.replica;
 
 import io.murmuration.GroupSettings;
-import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.model.Peer;

@@ -2,8 +2,8 @@ package io.murmuration.actor.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.actor.disk.DiskSpace;
 import io.murmuration.actor.LogMessage.StateMeasured;
+import io.murmuration.actor.disk.DiskSpace;
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.actor.table.ChangesBudget;

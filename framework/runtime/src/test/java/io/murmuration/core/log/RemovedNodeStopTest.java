@@ -10,11 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
-import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.actor.disk.LogDiskBudget;
 import io.murmuration.actor.driver.LogDriver;
 import io.murmuration.actor.driver.ReplicaHost;
 import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
 import java.lang.reflect.Proxy;

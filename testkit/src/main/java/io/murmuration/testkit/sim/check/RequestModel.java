@@ -1,8 +1,8 @@
 package io.murmuration.testkit.sim.check;
 
-import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.model.Invariant;

@@ -1,9 +1,9 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.actor.disk.LogDiskBudget;
 import io.murmuration.actor.driver.ComparisonTurns;
 import io.murmuration.actor.driver.EntityScans;
 import io.murmuration.actor.memory.EvictionShares;
-import io.murmuration.actor.disk.LogDiskBudget;
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.actor.replica.NodeActivationHolds;

@@ -1,6 +1,6 @@
 package io.murmuration.core.model.flow;
-import io.murmuration.core.model.time.Deadline;
 
+import io.murmuration.core.model.time.Deadline;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

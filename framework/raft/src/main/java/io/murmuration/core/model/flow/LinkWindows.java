@@ -1,6 +1,6 @@
 package io.murmuration.core.model.flow;
-import io.murmuration.core.model.time.CatchUps;
 
+import io.murmuration.core.model.time.CatchUps;
 import java.util.HashMap;
 import java.util.Map;
 

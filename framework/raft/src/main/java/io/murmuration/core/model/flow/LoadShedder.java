@@ -1,4 +1,5 @@
 package io.murmuration.core.model.flow;
+
 import io.murmuration.core.model.time.Deadline;
 
 /**

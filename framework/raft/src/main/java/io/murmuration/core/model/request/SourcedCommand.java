@@ -10,9 +10,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a command, or a {@link KeyedCommand}, with its {@link Source}. It is logged from {@link FeatureLevel#LOGGED_RESULTS}
- * on, as an {@link Encoded} with a reserved serializer id. The bytes are the command's serializer id, the length of the
- * source, the source, and the command.
+ * Wraps a command, or a {@link KeyedCommand}, with its {@link Source}. It is logged from
+ * {@link FeatureLevel#LOGGED_RESULTS} on, as an {@link Encoded} with a reserved serializer id. The bytes are the
+ * command's serializer id, the length of the source, the source, and the command.
  */
 public final class SourcedCommand {
     public static final int SERIALIZER = -0x535243;

@@ -1,13 +1,11 @@
 package io.murmuration.core.apply.leader;
 
-import java.util.List;
 import io.murmuration.core.apply.ActionMeter;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Change;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.PreparedEntry;
-import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ManagedState;
@@ -20,6 +18,7 @@ import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.spi.EntityRefused;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +88,8 @@ final class Admission {
                 // First, because a retry after a temporary refusal would only meet this one.
                 (next, change, conditions) -> replies.check(next, change),
                 (next, change, conditions) -> isProposed(next) ? null : checkResult(next, change),
-                (next, change, conditions) -> isProposed(next) ? growth.checkCommand(state, next.keyed(), change) : null,
+                (next, change, conditions) ->
+                        isProposed(next) ? growth.checkCommand(state, next.keyed(), change) : null,
                 (next, change, conditions) -> checkSent(next, change),
                 (next, change, conditions) -> backlog.check(next, change),
                 (next, change, conditions) -> isProposed(next) ? null : growth.checkWork(state, next, change),

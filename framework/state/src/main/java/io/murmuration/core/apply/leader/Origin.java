@@ -3,8 +3,8 @@ package io.murmuration.core.apply.leader;
 import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.ManagedState;
-import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Request;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.spi.Relayed;
 import java.util.Objects;
 

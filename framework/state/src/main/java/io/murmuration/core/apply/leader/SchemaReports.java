@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Exchanges {@link SchemaReport}s. A member sends its own when it is asked, and repeats it while it has a stale index.
  * A report changes no state; the leader may log an entry in response. A late, lost or repeated report can therefore
- * only delay an index build, or repeat it. The leader drops a table or kind on the basis of reports that are up to three
- * seconds old, even if a sender has been rolled back meanwhile. Not thread-safe.
+ * only delay an index build, or repeat it. The leader drops a table or kind on the basis of reports that are up to
+ * three seconds old, even if a sender has been rolled back meanwhile. Not thread-safe.
  */
 final class SchemaReports {
     static final long REPEAT_NANOS = 1_000_000_000;

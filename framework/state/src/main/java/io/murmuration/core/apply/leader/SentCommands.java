@@ -7,8 +7,8 @@ import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Request;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.spi.Relayed;
 import java.util.List;
@@ -57,7 +57,8 @@ public record SentCommands(Function<Object, @Nullable Object> received, int byte
         for (int at = 0; at < actions.size(); at++) {
             ManagedTables.Prepared each = actions.get(at);
             if (each.value() != null && each.action() instanceof Action.Emit emit) {
-                if (each.value().size() > bytesMax / 2 && RequestOrAnswer.in(emit.effect()) instanceof Request<?> request) {
+                if (each.value().size() > bytesMax / 2
+                        && RequestOrAnswer.in(emit.effect()) instanceof Request<?> request) {
                     return String.format(
                             Locale.ROOT,
                             "The command was not applied, because it requests a %s of %,d bytes, which exceeds"

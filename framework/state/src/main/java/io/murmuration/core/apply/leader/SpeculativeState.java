@@ -11,8 +11,8 @@ import io.murmuration.core.apply.result.ResultWriter;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
-import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Request;
+import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.SchemaChange.Step;
 import io.murmuration.machine.spi.Relayed;
@@ -44,7 +44,9 @@ final class SpeculativeState {
     private final LeaderPort port;
     private byte @Nullable [] result;
 
-    /** The warning that the current fold's rejection has discarded rows. It is logged only if no sender gets an answer. */
+    /**
+     * The warning that the current fold's rejection has discarded rows. It is logged only if no sender gets an answer.
+     */
     private @Nullable String rollback;
 
     private long repliesEvictedAt = -REPLY_BYTES_MAX;
