@@ -80,7 +80,7 @@ public record Applied<S, R>(
      *
      * @param state the next state
      * @param reply the reply; if it is null for a type other than {@code Void}, the command still takes effect, and the
-     *     caller gets {@link io.murmuration.OutcomeUnknownException.ReplyLost}
+     *     caller gets {@code OutcomeUnknownException.ReplyLost}
      * @param <S> the type of the state
      * @param <R> the type of the reply
      * @return the next state and the reply
@@ -91,8 +91,8 @@ public record Applied<S, R>(
 
     /**
      * Creates the result of a command that your business rules reject. The caller gets
-     * {@link io.murmuration.NotAppliedException.Rejected} with the reason. The given state is kept, so a fold can
-     * record its rejections, unless it is part of an {@linkplain Rows#call atomic command}.
+     * {@code NotAppliedException.Rejected} with the reason. The given state is kept, so a fold can record its
+     * rejections, unless it is part of an {@linkplain Rows#call atomic command}.
      *
      * @param state the next state, usually the one that the fold received
      * @param reason the reason to report to the caller
@@ -160,8 +160,8 @@ public record Applied<S, R>(
     }
 
     /**
-     * Publishes an event to the group's {@link io.murmuration.Feed}, atomically with the state. In a machine of
-     * {@link Entities}, it has the entity's key; otherwise its key is empty.
+     * Publishes an event to the group's {@code Feed}, atomically with the state. In a machine of {@link Entities}, it
+     * has the entity's key; otherwise its key is empty.
      *
      * @param event a value of the type that was declared with {@link StateMachine.Builder#publishing}, of at most 120
      *     KiB. The events of one fold may have 4 MiB

@@ -2,7 +2,7 @@ package io.murmuration.machine;
 
 /**
  * Declares the type of the values with which a command can be rejected. The fold returns one with
- * {@link Applied#rejectedWith}, and the caller gets it from {@link io.murmuration.NotAppliedException.Rejected#value}.
+ * {@link Applied#rejectedWith}, and the caller gets it from {@code NotAppliedException.Rejected#value}.
  *
  * <pre>{@code
  * record Reserve(String item, int quantity) implements Command<Long>, Rejects<Shortage> {}

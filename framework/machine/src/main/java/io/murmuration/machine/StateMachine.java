@@ -476,8 +476,8 @@ public final class StateMachine<S> {
 
         /**
          * Declares effects that folds may {@linkplain Applied#emit emit}. Each needs a handler, which is registered
-         * with {@link io.murmuration.Group#handling}. To bound the backlog, the leader then folds each command once
-         * more before it logs it.
+         * with {@code Group#handling}. To bound the backlog, the leader then folds each command once more before it
+         * logs it.
          *
          * @param type a record, an enum, or a sealed interface of several
          * @return this builder
@@ -490,9 +490,9 @@ public final class StateMachine<S> {
         }
 
         /**
-         * Gives the machine a {@link io.murmuration.Feed}, to which folds may {@linkplain Applied#publish publish}. The
-         * oldest events are dropped at either limit, whether or not they were read. In a deployed service, folds must
-         * begin to publish under a new {@link #version(int)}, and all later releases must keep this declaration.
+         * Gives the machine a {@code Feed}, to which folds may {@linkplain Applied#publish publish}. The oldest events
+         * are dropped at either limit, whether or not they were read. In a deployed service, folds must begin to
+         * publish under a new {@link #version(int)}, and all later releases must keep this declaration.
          *
          * @param type a record, an enum, or a sealed interface of all events
          * @param time how long an event is kept, measured in {@link Meta#elapsed}
@@ -587,9 +587,8 @@ public final class StateMachine<S> {
 
         /**
          * Makes the group keep every idempotency key for its whole time. When the keys have reached their size, a
-         * command with a new key fails with {@link io.murmuration.NotAppliedException.Overloaded} until older ones
-         * expire. Retries and commands without a key still pass. The leader decides in a dry run, as for
-         * {@link #rejectingOnException}.
+         * command with a new key fails with {@code NotAppliedException.Overloaded} until older ones expire. Retries and
+         * commands without a key still pass. The leader decides in a dry run, as for {@link #rejectingOnException}.
          *
          * @return this builder
          * @since 0.4.0
@@ -602,8 +601,8 @@ public final class StateMachine<S> {
         /**
          * Makes an exception in a fold reject that command, instead of stopping every replica. The leader folds each
          * command once before it logs it. If that throws, it logs a rejection in its place, which no replica and no
-         * later release ever folds. The caller gets {@link io.murmuration.NotAppliedException.FoldThrew}. From feature
-         * level 7, a timer or an effect's result is set aside for an operator to retry.
+         * later release ever folds. The caller gets {@code NotAppliedException.FoldThrew}. From feature level 7, a
+         * timer or an effect's result is set aside for an operator to retry.
          *
          * <p>Use it with an immutable state. An {@code OutOfMemoryError} or an undecodable command still stops the
          * replica.
