@@ -100,7 +100,7 @@ final class ServicesUpgradeIT {
         underLoad(release, false, nodes -> {
             nodes.forEach(node -> replace(node, JvmNode::terminate, null));
             nodes.forEach(node -> awaitAllReplicas(node, "featureLevel=" + FeatureLevel.LATEST + ","));
-            if (release.featureLevel() < FeatureLevel.KEPT_WORK) {
+            if (release.featureLevel() < FeatureLevel.LOGGED_RESULTS) {
                 nodes.forEach(this::awaitLoggedResults);
             }
             JvmNode n1 = nodes.get(0);
