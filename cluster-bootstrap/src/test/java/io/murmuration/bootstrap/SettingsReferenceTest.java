@@ -76,8 +76,9 @@ final class SettingsReferenceTest {
     @Test
     void theReferenceCoversEveryLibrary() throws IOException {
         Path root = Path.of("..");
-        try (Stream<Path> modules = Stream.concat(Files.list(root), Files.list(root.resolve("framework")))) {
-            assertThat(modules.filter(module -> Files.exists(module.resolve(FILE))))
+        try (Stream<Path> top = Files.list(root);
+                Stream<Path> framework = Files.list(root.resolve("framework"))) {
+            assertThat(Stream.concat(top, framework).filter(module -> Files.exists(module.resolve(FILE))))
                     .containsExactlyInAnyOrderElementsOf(
                             LIBRARIES.stream().map(root::resolve).toList());
         }

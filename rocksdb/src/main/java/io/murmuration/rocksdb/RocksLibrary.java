@@ -32,6 +32,7 @@ final class RocksLibrary {
     private RocksLibrary() {}
 
     /** Throws an {@link IllegalArgumentException} with the remedy if the engine cannot run on this library. */
+    @SuppressWarnings("StaticAssignmentOfThrowable") // the failure cannot be repeated, and is only used as a cause
     static synchronized void load() {
         Throwable failure = unloadable;
         if (failure == null) {

@@ -90,8 +90,10 @@ final class StoredNamesTest {
     void theResourcesHoldThePinnedNames() throws IOException {
         Set<String> names = new TreeSet<>();
         Path framework = Release.CHECKOUT.resolve("framework");
-        try (Stream<Path> modules = Stream.concat(Files.list(Release.CHECKOUT), Files.list(framework))) {
-            for (Path root : modules.map(module -> module.resolve("src/main/resources"))
+        try (Stream<Path> top = Files.list(Release.CHECKOUT);
+                Stream<Path> parts = Files.list(framework)) {
+            for (Path root : Stream.concat(top, parts)
+                    .map(module -> module.resolve("src/main/resources"))
                     .filter(Files::isDirectory)
                     .toList()) {
                 try (Stream<Path> files = Files.walk(root)) {
