@@ -12,6 +12,7 @@ import io.murmuration.actor.feed.ClientFeed;
 import io.murmuration.actor.feed.FeedCursor;
 import io.murmuration.codec.ValueJson;
 import io.murmuration.codec.cbor.DataClass;
+import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.json.BadValue;
 import io.murmuration.codec.json.TimeInput;
@@ -45,6 +46,7 @@ final class HttpArchitectureTest {
                         .or(belongToAnyOf(
                                 SealedTypes.class,
                                 DataClass.class,
+                                Parsers.class,
                                 TimeInput.class,
                                 BadValue.class,
                                 ValueJson.class,
