@@ -2,7 +2,7 @@ package io.murmuration.sharding.node;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
-import io.murmuration.machine.internal.Refusals;
+import io.murmuration.machine.internal.RefusalCause;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -29,7 +29,7 @@ final class CreationRefusal {
             var unusedStatus = replica.status().whenComplete((status, stopped) -> {
                 String problem = stopped == null ? String.valueOf(status.problem()) : "";
                 result.completeExceptionally(
-                        problem.contains(Refusals.NAMESAKE)
+                        RefusalCause.STORED_NAMESAKE.isQuotedIn(problem)
                                 ? new NotAppliedException.NoLeader(
                                         "The request has timed out, and nothing was sent. " + problem)
                                 : failure);

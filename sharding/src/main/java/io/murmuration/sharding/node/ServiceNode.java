@@ -4,7 +4,7 @@ import io.murmuration.DeclinedException;
 import io.murmuration.GroupChange;
 import io.murmuration.NotAppliedException;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.internal.Refusals;
+import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.sharding.LocalShards;
 import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.ShardedGroup;
@@ -119,7 +119,7 @@ public final class ServiceNode {
             failures = failed == null ? 0 : failures + 1;
             String whole =
                     failed == null ? "" : String.valueOf(Failures.cause(failed).getMessage());
-            if (whole.contains(Refusals.NAMESAKE)) {
+            if (RefusalCause.STORED_NAMESAKE.isQuotedIn(whole)) {
                 waiting.forEach(wait -> wait.completeExceptionally(new IllegalStateException(whole)));
             }
             if (failures == WARN_AT_FAILURE && !context.shuttingDown().getAsBoolean() && !rounds.isStopped()) {

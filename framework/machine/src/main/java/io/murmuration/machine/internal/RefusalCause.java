@@ -44,6 +44,8 @@ public enum RefusalCause {
             + quote("Recording its caller also needs feature level 7.") + ".*"),
     NONE_SET_ASIDE(quote(Refusals.NONE_SET_ASIDE)),
     REPLY_TOO_LARGE,
+    /** A node creates no empty group beside a stored service of its name, or the reverse. */
+    STORED_NAMESAKE,
     /** Any other failure, including those of the application and the codes of a later release. */
     OTHER;
 
@@ -73,6 +75,11 @@ public enum RefusalCause {
     /** Whether this cause is sent as a code, and not recognized by a released sentence. */
     public boolean hasCode() {
         return coded;
+    }
+
+    /** Whether a message has this cause's code anywhere, as a timeout that quotes a replica's problem does. */
+    public boolean isQuotedIn(@Nullable String message) {
+        return message != null && message.contains(code());
     }
 
     /** The text of a refusal that has a code. */
@@ -121,6 +128,7 @@ public enum RefusalCause {
                     UPGRADE_PENDING,
                     NONE_SET_ASIDE,
                     REPLY_TOO_LARGE,
+                    STORED_NAMESAKE,
                     OTHER -> false;
         };
     }

@@ -55,9 +55,6 @@ public final class Refusals {
     /** Follows "The release on" and a node's name, if its replica cannot continue. */
     public static final String INCOMPATIBLE_RELEASE = "cannot use the stored data.";
 
-    /** Part of the reason why a node creates no empty group or service. A request's timeout quotes it. */
-    public static final String NAMESAKE = ", which has not started, so an empty ";
-
     /** The cause of a refusal that is the same on all replicas. */
     private static final class BadInput extends IllegalArgumentException {
         private static final long serialVersionUID = 1L;

@@ -26,4 +26,13 @@ class RefusalCauseTest {
         assertThat(RefusalCause.of("The fold for Claim threw java.lang.Error: [REPLY_TOO_LARGE] Any words."))
                 .isEqualTo(RefusalCause.OTHER);
     }
+
+    @Test
+    void aTimeoutCanQuoteACode() {
+        String problem = RefusalCause.STORED_NAMESAKE.reason("Any words.");
+
+        assertThat(RefusalCause.STORED_NAMESAKE.isQuotedIn("It has timed out. " + problem))
+                .isTrue();
+        assertThat(RefusalCause.REPLY_TOO_LARGE.isQuotedIn(problem)).isFalse();
+    }
 }

@@ -17,7 +17,6 @@ import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.internal.FeedAccess;
 import io.murmuration.machine.internal.FromCaller;
 import io.murmuration.machine.internal.RefusalCause;
-import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.spi.CallObserver;
 import java.time.Duration;
@@ -122,7 +121,7 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
 
     /** A member with a suitable release must keep running, because the rollback of the others needs its vote. */
     private boolean endsTheWait(String failure) {
-        if (this instanceof GatewayReplica<?> && failure.contains(Refusals.NAMESAKE)) {
+        if (this instanceof GatewayReplica<?> && RefusalCause.STORED_NAMESAKE.isQuotedIn(failure)) {
             return true;
         }
         return RefusalCause.of(failure) == RefusalCause.INCOMPATIBLE_RELEASE

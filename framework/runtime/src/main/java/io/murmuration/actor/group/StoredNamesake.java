@@ -3,7 +3,7 @@ package io.murmuration.actor.group;
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.replica.StoreActor;
 import io.murmuration.core.model.StoreRecord;
-import io.murmuration.machine.internal.Refusals;
+import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.persistence.MurmurationStorage;
 import io.murmuration.persistence.StorageMonitor;
 import java.util.Collection;
@@ -167,7 +167,8 @@ public final class StoredNamesake {
 
     private String explain(String stored, boolean restored) {
         String problem = "This node holds the " + (restored ? "restored " : "") + kind(!service) + " " + name
-                + Refusals.NAMESAKE + kind(service) + " of that name is not created. If the data is meant for it, "
+                + ", which has not started, so an empty " + kind(service)
+                + " of that name is not created. If the data is meant for it, "
                 + (restored ? "" : "take a backup with the previous release. Then ")
                 + (service
                         ? "restore the backup into new directories with --shards and the ShardedGroup as --definition."
@@ -175,9 +176,11 @@ public final class StoredNamesake {
                                 + " directories.")
                 + " That needs a machine of entities. For an empty " + kind(service) + ", choose another name, or"
                 + " start the " + kind(!service) + " too, before you wait for the new one.";
-        return restored
-                ? problem
-                : problem + " Only if the data can go, call Murmuration.get(system).host().removeReplica(\"" + stored
-                        + "\", true) on " + settings.node() + ", and likewise for each replica that a node names next.";
+        return RefusalCause.STORED_NAMESAKE.reason(
+                restored
+                        ? problem
+                        : problem + " Only if the data can go, call Murmuration.get(system).host().removeReplica(\""
+                                + stored + "\", true) on " + settings.node()
+                                + ", and likewise for each replica that a node names next.");
     }
 }

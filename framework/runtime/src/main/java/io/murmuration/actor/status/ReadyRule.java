@@ -4,7 +4,6 @@ import io.murmuration.ReplicaRole;
 import io.murmuration.Status;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.internal.RefusalCause;
-import io.murmuration.machine.internal.Refusals;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -85,8 +84,7 @@ public final class ReadyRule {
                 .map(replica -> replica.check().status())
                 .filter(status -> service.isPlacement(status.group()))
                 .toList();
-        return placement.stream()
-                        .noneMatch(status -> String.valueOf(status.problem()).contains(Refusals.NAMESAKE))
+        return placement.stream().noneMatch(status -> RefusalCause.STORED_NAMESAKE.isQuotedIn(status.problem()))
                 && (service.awaitsCreation()
                         || placement.stream().anyMatch(status -> status.replicaRole() == ReplicaRole.BOOTSTRAPPING));
     }

@@ -84,7 +84,7 @@ final class StoredNamesakeTest {
         await().atMost(LONG)
                 .untilAsserted(() -> assertThat(
                                 empty.status().toCompletableFuture().join().problem())
-                        .startsWith("This node holds the " + named + ", which has not started"));
+                        .startsWith("[STORED_NAMESAKE] This node holds the " + named + ", which has not started"));
         assertThat(host.hasReplica(added)).succeedsWithin(LONG).isEqualTo(false);
         start(stored);
         assertServes(empty);
