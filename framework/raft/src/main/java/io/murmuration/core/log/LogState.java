@@ -9,7 +9,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord.EntriesAppended;
-import io.murmuration.core.model.flow.LinkWindows;
+import io.murmuration.core.model.time.LinkWindows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -13,8 +13,8 @@ import io.murmuration.core.model.SnapshotRpc.SnapshotHeld;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.SnapshotRpc.SnapshotPull;
 import io.murmuration.core.model.SnapshotRpc.SnapshotWanted;
-import io.murmuration.core.model.flow.LinkWindows;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.model.time.LinkWindows;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -12,7 +12,7 @@ import io.murmuration.core.log.Capabilities;
 import io.murmuration.core.log.LogSettings;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.flow.LinkWindows;
+import io.murmuration.core.model.time.LinkWindows;
 import io.murmuration.machine.MachineOptions;
 import java.util.Map;
 import org.apache.pekko.actor.typed.Behavior;

@@ -1,6 +1,6 @@
 package io.murmuration.actor.replica;
 
-import io.murmuration.core.model.flow.LinkWindows;
+import io.murmuration.core.model.time.LinkWindows;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;

@@ -36,7 +36,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.StoreRecord.EntriesAppended;
-import io.murmuration.core.model.flow.LinkWindows;
+import io.murmuration.core.model.time.LinkWindows;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.actor.replica.NodeActivationHolds;
-import io.murmuration.core.model.flow.LinkWindows;
+import io.murmuration.core.model.time.LinkWindows;
 import io.murmuration.core.model.time.LostTime;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.profile.FaultProfile;

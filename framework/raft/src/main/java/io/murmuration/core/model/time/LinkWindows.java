@@ -1,11 +1,13 @@
-package io.murmuration.core.model.flow;
+package io.murmuration.core.model.time;
 
-import io.murmuration.core.model.time.CatchUps;
+import io.murmuration.core.model.flow.LargeEntryLine;
+import io.murmuration.core.model.flow.LinkWindow;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The {@link LinkWindow}s, {@link LargeEntryLine}s and {@link CatchUps} that the groups of one node share. Thread-safe.
+ * The {@link LinkWindow}s, {@link LargeEntryLine}s and {@link CatchUps} that the groups of one node share. It belongs
+ * to flow control, but released signatures name it in this package. Thread-safe.
  */
 public final class LinkWindows {
     private final Map<String, LinkWindow> entries = new HashMap<>();
