@@ -40,7 +40,6 @@ final class Mutants {
         all.addAll(ReadBackMutants.limits());
         all.addAll(ArchiverMutants.pins());
         all.addAll(ArchiverMutants.copying());
-        all.addAll(BudgetMutants.refills());
         all.addAll(BudgetMutants.lending());
         all.addAll(SnapshotMutants.keeping());
         all.addAll(SnapshotMutants.pulling());

@@ -16,7 +16,6 @@ final class BatchGate {
 
     private final LogState state;
     private final Proposals proposals;
-    private final WriteThrottle throttle;
     private final Holders holders;
     private final DiskQuorum disks;
     private final DeadlineCheck deadlines;
@@ -53,14 +52,12 @@ final class BatchGate {
     BatchGate(
             LogState state,
             Proposals proposals,
-            WriteThrottle throttle,
             Holders holders,
             DiskQuorum disks,
             DeadlineCheck deadlines,
             long first) {
         this.state = state;
         this.proposals = proposals;
-        this.throttle = throttle;
         this.holders = holders;
         this.disks = disks;
         this.deadlines = deadlines;
@@ -98,7 +95,7 @@ final class BatchGate {
         }
         return state.dryRuns() && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE
                 ? nextDryRun(entries, shortage, now)
-                : new Permit(entries, throttle.batchBytes(now), null);
+                : new Permit(entries, Leader.BATCH_BYTES, null);
     }
 
     private @Nullable Permit nextDryRun(int entries, DiskShortage shortage, long now) {
@@ -113,7 +110,7 @@ final class BatchGate {
             dryRun.postpone(state.settings().timeoutNanos(), now);
             return backlog(noRoom, now);
         }
-        return new Permit(Math.min(entries, PendingDryRun.ENTRIES_MAX), throttle.batchBytes(now), shortage);
+        return new Permit(Math.min(entries, PendingDryRun.ENTRIES_MAX), Leader.BATCH_BYTES, shortage);
     }
 
     private @Nullable HoldReason awaitedBeforeDryRun() {
@@ -141,8 +138,6 @@ final class BatchGate {
     boolean mayBegin(long now) {
         if (state.members().deleted()) {
             heldBy = HoldReason.DELETION;
-        } else if (!throttle.admits(now)) {
-            heldBy = HoldReason.REFILL;
         } else if (!batches.admits(now) && (batches.size() >= BATCHES_MAX || proposals.size() < lastSize)) {
             heldBy = HoldReason.PIPELINE;
         } else {

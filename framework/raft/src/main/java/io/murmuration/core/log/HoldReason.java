@@ -8,7 +8,6 @@ public enum HoldReason {
     /** "The prior leader stops accepting new client requests" (thesis 3.10). */
     TRANSFER("a leadership transfer is in progress"),
     DELETION("the group is being deleted"),
-    REFILL("the log that a member needs for its refill would outgrow its limit"),
     PIPELINE("earlier batches are not committed yet"),
     FOLDS("this node has not applied the earlier entries yet"),
     COMMITS("the quorum is slow to commit the earlier entries"),

@@ -115,7 +115,7 @@ final class Leader {
         this.rollout = new Rollout(state, replication, transfer, versions, term, at.nanos());
         this.promotion = new LearnerReleaseCheck(state, replication, rollout, term, at.nanos());
         BatchGate.Holders holders = new BatchGate.Holders(transfer, dryRun, rollout, promotion, now -> isFull(0, now));
-        this.gate = new BatchGate(state, proposals, replication.throttle(), holders, disks, deadlines, noOp);
+        this.gate = new BatchGate(state, proposals, holders, disks, deadlines, noOp);
         append(List.of(new Entry(new EntryId(noOp, term), at.millis(), new NoOp())), at.nanos());
         replication.probeAll(at.nanos());
         this.askAt = at.nanos();
@@ -506,13 +506,6 @@ final class Leader {
     /** Records that a follower is pulling a snapshot of this node. */
     void pulled(Peer peer, long snapshot, double fraction, long now) {
         replication.pulled(peer, snapshot, fraction, now);
-        flushThrottled(now);
-    }
-
-    private void flushThrottled(long now) {
-        if (replication.throttle().resumes(now)) {
-            flush(now);
-        }
     }
 
     /** Evicted entries have been read back. */
@@ -559,7 +552,6 @@ final class Leader {
     void wake(long now) {
         deadlines.wake(dryRun.reserved(), gate.latency(), now);
         replication.wake(now);
-        flushThrottled(now);
         coordinator.wake(now);
         activation.step(now);
         if (promotion.wake(now)) {

@@ -8,7 +8,6 @@ import io.murmuration.core.model.SnapshotRpc;
  * round began. Not thread-safe.
  */
 final class Refill {
-    private final RefillAllowance allowance = new RefillAllowance();
     private long snapshot;
     private long from;
     private long target;
@@ -21,10 +20,6 @@ final class Refill {
     private long nextOffer;
     private long nextOfferAt;
     private boolean overtaken;
-
-    RefillAllowance allowance() {
-        return allowance;
-    }
 
     void offered(long index, boolean first, long timeout, long now) {
         if (first || now - nextOfferAt >= timeout) {
@@ -85,7 +80,6 @@ final class Refill {
     boolean reportOverflow() {
         boolean first = reported != snapshot;
         reported = snapshot;
-        allowance.overflowed();
         return first;
     }
 }

@@ -56,7 +56,6 @@ final class Replication {
     private final long term;
     private final Epoch epoch;
     private final TreeMap<Peer, Progress> followers = new TreeMap<>();
-    private final WriteThrottle throttle;
     private final RetentionNotices notices;
     /** The log's base when this leadership began. */
     private final long firstBase;
@@ -70,7 +69,6 @@ final class Replication {
         this.epoch = epoch;
         this.term = epoch.term();
         this.firstBase = state.tail().base().index();
-        this.throttle = new WriteThrottle(state, followers.values(), now);
         this.notices = new RetentionNotices(state, term, followers.values(), now);
         // A node whose removal is not known to be committed may not have learned of it yet.
         addFollowers(state.decidedMembers(), now);
@@ -120,10 +118,6 @@ final class Replication {
         followers.values().removeIf(progress -> progress.dismissed(LEAVING_TIMEOUTS * timeout(), now));
     }
 
-    WriteThrottle throttle() {
-        return throttle;
-    }
-
     /** A follower's progress, or null if it is not tracked. */
     @Nullable
     Progress progress(Peer peer) {
@@ -165,7 +159,6 @@ final class Replication {
 
     /** Called before the log grows, to record that caught-up followers fall behind. */
     void growing(long now) {
-        throttle.appended(now);
         if (notices.isDue(now)) {
             notices.send(LongStream.concat(LongStream.of(pin(now)), LongStream.concat(lagging(), advancing(now))), now);
         }
@@ -214,11 +207,6 @@ final class Replication {
             pingAnswered(progress, now);
             return;
         }
-        if (progress.pulls()
-                && message.matched() > progress.match()
-                && message.matched() >= state.tail().base().index()) {
-            progress.refill().allowance().matched(progress.match(), message.matched(), state, now);
-        }
         if (progress.state() != Progress.State.SNAPSHOTTING) {
             progress.refill().matched(message.matched(), state, now);
         }
@@ -231,7 +219,6 @@ final class Replication {
         if (progress != null) {
             if (progress.piecesHeld(message, now)) {
                 state.countPieceProgress();
-                progress.refill().allowance().advanced(progress.match(), state, now);
             }
             feed(progress, now);
         }
@@ -365,7 +352,6 @@ final class Replication {
                 progress.refill().overtaken();
             }
             progress.pulled(snapshot, state.tail().lastIndex(), now);
-            progress.refill().allowance().pulled(snapshot, fraction, state, now);
         }
     }
 
@@ -448,7 +434,7 @@ final class Replication {
     }
 
     long wakeAt() {
-        long at = throttle.wakeAt();
+        long at = Deadline.NEVER;
         for (Progress progress : followers.values()) {
             at = Deadline.earlier(at, progress.retryAt(timeout()));
             at = Deadline.earlier(at, reminderAt(progress));

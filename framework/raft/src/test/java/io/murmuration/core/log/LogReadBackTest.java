@@ -303,33 +303,4 @@ class LogReadBackTest {
 
         assertThatThrownBy(rig::read).isInstanceOf(ForkDetected.class);
     }
-
-    @Test
-    void aRefillSlowsManySmallRecordsBeforeTheirIndexOutgrowsTheHeap() {
-        long index = pull();
-        rig.perform(rig.log.pulled(Logs.peer("a"), index, 0.5, rig.now));
-        for (int i = 0; i < 100 && warnings().isEmpty(); i++) {
-            rig.write(30, 1);
-            rig.snapshot(LARGE);
-        }
-
-        assertThat(rig.log.base().index()).isEqualTo(index);
-        assertThat(warnings()).singleElement().asString().contains("are slowed", "log-bytes-max");
-    }
-
-    @Test
-    void aSlowedLeaderAppendsSmallBatchesAndResumesWhenTheDownloadAdvances() {
-        rig.perform(rig.log.shareDisk(3 * HEAP, 3 * HEAP, 0));
-        long index = pull();
-        rig.perform(rig.log.pulled(Logs.peer("a"), index, 0.01, rig.now));
-        rig.write(70, BYTES);
-        long slowed = rig.log.retainedBytes();
-
-        rig.now += T / WriteThrottle.FLOOR_BATCHES_PER_TIMEOUT;
-        rig.perform(rig.log.wake(rig.now));
-        assertThat(rig.log.retainedBytes() - slowed).isBetween(3L * BYTES, WriteThrottle.FLOOR_BYTES);
-
-        rig.perform(rig.log.pulled(Logs.peer("a"), index, 0.5, rig.now));
-        assertThat(rig.log.last().index()).isEqualTo(index + 70);
-    }
 }

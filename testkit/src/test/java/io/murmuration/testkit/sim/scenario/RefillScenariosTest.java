@@ -29,7 +29,6 @@ final class RefillScenariosTest {
     private long downloadNanos = 20 * T;
     private long entryNanos;
     private long installNanos;
-    private boolean losesChunks;
 
     RefillScenariosTest() {
         group.start(COMMAND_BYTES);
@@ -53,10 +52,8 @@ final class RefillScenariosTest {
     }
 
     @Test
-    void aSlowDownloadSlowsTheWritersAndIsNotRepeated() {
-        assertThat(refill()).anyMatch(rate -> rate < FULL_RATE / 2).allMatch(rate -> rate >= 3);
-        assertThat(downloads).hasSize(1);
-        assertThat(group.write(2)).isEqualTo(2 * FULL_RATE);
+    void aSlowDownloadSlowsNobody() {
+        assertThat(group.write(40)).isEqualTo(40 * FULL_RATE);
     }
 
     @Test
@@ -68,62 +65,12 @@ final class RefillScenariosTest {
     }
 
     @Test
-    void aMemberThatReceivesEntriesSlowerThanTheyAreWrittenCatchesUp() {
-        entryNanos = T / 20;
-
-        refill();
-
-        assertThat(downloads).hasSize(1);
-    }
-
-    @Test
-    void aSlowInstallationGetsMoreTimeInEachAttempt() {
-        downloadNanos = T;
-        installNanos = 14 * T;
-
-        refill();
-
-        assertThat(downloads).hasSizeBetween(2, 3);
-    }
-
-    @Test
-    void aTricklingDownloadLeavesTheWritersTheirFloor() {
-        downloadNanos = 80 * T;
-        group.write(10);
-
-        assertThat(group.write(10)).isBetween(39, 41);
-    }
-
-    @Test
-    void aDownloadThatOnlyRepeatsItsRequestsSlowsNobody() {
-        awaitSlowdown();
-        losesChunks = true;
-        group.write(6);
-
-        assertThat(group.write(30)).isEqualTo(30 * FULL_RATE);
-    }
-
-    @Test
     void anInstallationThatHangsSlowsNobody() {
         downloadNanos = T;
         installNanos = 1_000 * T;
         group.write(7);
 
         assertThat(group.write(15)).isEqualTo(15 * FULL_RATE);
-    }
-
-    @Test
-    void aMemberThatDiesSlowsNobody() {
-        awaitSlowdown();
-        member.host().crash(0);
-        group.write(2);
-
-        assertThat(group.write(2)).isGreaterThan(2 * FULL_RATE - FULL_RATE / 4 - 1);
-    }
-
-    private void awaitSlowdown() {
-        group.write(6);
-        assertThat(group.write(2)).isLessThan(FULL_RATE);
     }
 
     /** Delays the member's chunks, entries and decoding. */
@@ -148,9 +95,6 @@ final class RefillScenariosTest {
                 nanos = entryNanos * append.entries().size();
             } else if (message.body() instanceof SnapshotRpc.SnapshotChunk chunk
                     && chunk.bytes().size() > 0) {
-                if (losesChunks) {
-                    return;
-                }
                 downloads.add(chunk.id().index());
                 nanos = downloadNanos * chunk.bytes().size() / snapshotBytes;
             }
