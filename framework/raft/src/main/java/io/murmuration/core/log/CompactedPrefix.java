@@ -68,6 +68,11 @@ final class CompactedPrefix {
         return held == null ? 0 : held.last().index();
     }
 
+    /** The size of {@link #held}, or 0. */
+    long size() {
+        return held == null ? 0 : held.size();
+    }
+
     /** Records a durable local snapshot, if it is the newest. */
     void hold(Held snapshot) {
         Held known = held;

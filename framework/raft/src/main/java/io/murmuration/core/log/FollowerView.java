@@ -1,6 +1,7 @@
 package io.murmuration.core.log;
 
 import io.murmuration.core.model.Peer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A point-in-time view of what the leader's Log knows about another member. Times are in nanoseconds.
@@ -9,9 +10,16 @@ import io.murmuration.core.model.Peer;
  * @param silence the time since its Log last replied; an idle follower is contacted only every 2 T; 0 while the group
  *     is quiescent
  * @param stillness how long it has made no progress since it fell behind
+ * @param lag its speed against the growth of the log, or null unless it is steadily behind
  */
 public record FollowerView(
-        Peer peer, ReplicationState replicationState, long match, boolean answered, long silence, long stillness) {
+        Peer peer,
+        ReplicationState replicationState,
+        long match,
+        boolean answered,
+        long silence,
+        long stillness,
+        @Nullable Lag lag) {
     /** A member's replication state. */
     public enum ReplicationState {
         /** The leader is probing where the logs diverge. */
@@ -40,7 +48,8 @@ public record FollowerView(
                 progress.match(),
                 progress.answered(),
                 silence,
-                progress.stalledNanos(now));
+                progress.stalledNanos(now),
+                progress.meter().lag());
     }
 
     private static ReplicationState replicationState(Progress progress) {

@@ -22,6 +22,8 @@ final class LearnerCatchUp {
     static final long INSTALL_FACTOR = 10;
     /** After this many rounds, the log is assumed to grow faster than the learner can follow. */
     static final int ROUNDS_MAX = 1_000;
+    /** A learner that cannot keep up is dropped once it has needed another snapshot this often. */
+    static final int REPEATS_MAX = 3;
     /** A node that is silent for this many T is not ready to vote. An idle follower is contacted every 2 T. */
     static final long READY_TIMEOUTS = 4;
 
@@ -99,6 +101,11 @@ final class LearnerCatchUp {
                     learner.match(),
                     end,
                     stalledNanos / 1e9);
+        }
+        Lag lag = learner.meter().lag();
+        if (lag != null && lag.repeats() >= REPEATS_MAX && lag.persists()) {
+            // The change would otherwise block all others for as long as the load lasts.
+            return lag.advice(learner.peer().node()) + " Then retry.";
         }
         return round.number <= ROUNDS_MAX || round.caughtUp
                 ? null

@@ -32,6 +32,9 @@ final class LogLimits {
     private boolean strict;
     private long diskShare = Long.MAX_VALUE;
     private long diskBytesMax = Long.MAX_VALUE;
+    private long retainableDiskBytes = Long.MAX_VALUE;
+    private int logs = 1;
+    private long volumeBytes = Long.MAX_VALUE;
     private long overdraftBytes;
 
     LogLimits(LogState state) {
@@ -47,6 +50,12 @@ final class LogLimits {
     void shareDisk(long routineShare, long bytesMax) {
         diskShare = routineShare;
         diskBytesMax = bytesMax;
+    }
+
+    void shareRetention(long bytesMax, int nodeLogs, long nodeVolumeBytes) {
+        retainableDiskBytes = bytesMax;
+        logs = nodeLogs;
+        volumeBytes = nodeVolumeBytes;
     }
 
     void allowOverdraft(long bytes) {
@@ -147,12 +156,20 @@ final class LogLimits {
 
     /** Without a stored commit index, a replay can evict nothing. */
     private long retainedBytesMax() {
-        return state.hasLineage() ? diskBytesMax : Math.min(diskBytesMax, bytesMax());
+        return state.hasLineage() ? retainedDiskBytesMax() : Math.min(retainedDiskBytesMax(), bytesMax());
+    }
+
+    private long retainedDiskBytesMax() {
+        return Math.min(diskBytesMax, retainableDiskBytes);
+    }
+
+    Lag.Retention retention() {
+        return new Lag.Retention(retainedDiskBytesMax(), heapBytes(), state.hasLineage(), logs, volumeBytes);
     }
 
     /** The setting that determines {@link #floor}. */
     String retentionSetting() {
-        return (retainableBytes(0) == diskBytesMax ? LogView.Limit.DISK : heapLimit()).setting();
+        return (retainableBytes(0) == retainedDiskBytesMax() ? LogView.Limit.DISK : heapLimit()).setting();
     }
 
     /** The limit that a leader is closest to with this many more bytes. It refuses proposals that would exceed it. */

@@ -139,6 +139,11 @@ final class PieceSender {
         return more;
     }
 
+    /** How much of this entry the follower has reported. */
+    long heldOf(long entryIndex) {
+        return entryIndex == heldIndex ? heldBytes : 0;
+    }
+
     /** Cancels the timer until the next {@link #send}, and forgets an entry that is no longer the next. */
     void pause() {
         turn.stopAsking();

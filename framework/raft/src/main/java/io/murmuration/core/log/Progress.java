@@ -58,6 +58,7 @@ final class Progress {
     private final ArrayDeque<Flight> flights = new ArrayDeque<>();
     private final RoundTrips trips = new RoundTrips();
     private final PieceSender pieces = new PieceSender(this);
+    private final LagMeter meter;
     private State state = State.PROBING;
     private long next;
     private long match;
@@ -94,6 +95,7 @@ final class Progress {
 
     /** Messages are numbered from {@code sequence + 1}. */
     Progress(Peer peer, CatchUpPacer pacer, long next, long sequence, long now) {
+        this.meter = new LagMeter(this, now);
         this.peer = peer;
         this.pacer = pacer;
         this.sequence = sequence;
@@ -118,6 +120,10 @@ final class Progress {
 
     Refill refill() {
         return refill;
+    }
+
+    LagMeter meter() {
+        return meter;
     }
 
     RoundTrips trips() {
@@ -291,7 +297,9 @@ final class Progress {
     boolean piecesHeld(PiecesHeld reply, long now) {
         heard(now);
         pacer.answered(reply.sequence(), trips, now);
+        long before = pieces.heldOf(reply.index());
         boolean more = pieces.held(reply);
+        meter.piecesArrived(more ? reply.bytes() - before : 0);
         lastProgressAt = more ? now : lastProgressAt;
         return more;
     }
@@ -301,6 +309,14 @@ final class Progress {
         sentAt = state == State.PROBING ? now : sentAt;
         pacer.pinged(++sequence, now);
         return sequence;
+    }
+
+    /** Records the answer to a ping, which does not wait for the follower's disk as earlier entries do. */
+    void pingAnswered(long ping, long now) {
+        heard(now);
+        if (flights.stream().anyMatch(flight -> flight.bytes() > 0 && flight.sequence() < ping)) {
+            meter.awaitsDisk(now);
+        }
     }
 
     /** Whether it has entries in flight, and has not even answered probes for the timeout. */
@@ -325,6 +341,7 @@ final class Progress {
         if (asked != null) {
             trips.add(asked.sentAt(), now);
         }
+        meter.matched(index, asked, tail, now);
         boolean full = asked != null && index <= match && index < asked.last();
         if (index > match) {
             match = index;

@@ -361,6 +361,16 @@ public final class ReplicatedLog {
         state.archivePins().shareDisk(equalShare);
     }
 
+    /**
+     * Limits the entries that are retained for followers. The next {@link #shareDisk} applies it.
+     *
+     * @param logs how many logs share the node's disk limit
+     * @param volumeBytes what the free disk space allows for all of them
+     */
+    public void limitRetention(long bytesMax, int logs, long volumeBytes) {
+        state.limits().shareRetention(bytesMax, logs, volumeBytes);
+    }
+
     public boolean hasDroppedTo(long index) {
         return state.tail().base().index() >= index;
     }

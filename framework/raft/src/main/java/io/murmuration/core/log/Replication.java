@@ -64,11 +64,18 @@ final class Replication {
     /** Whether the group is quiescent. Idle followers then need no reminders, because Election notices restarts. */
     private boolean quiescent;
 
+    /** What this leader has appended up to {@code countedTo}. */
+    private long appendedBytes;
+
+    private long appendedBatches;
+    private long countedTo;
+
     Replication(LogState state, Epoch epoch, long now) {
         this.state = state;
         this.epoch = epoch;
         this.term = epoch.term();
         this.firstBase = state.tail().base().index();
+        this.countedTo = state.tail().lastIndex();
         this.notices = new RetentionNotices(state, term, followers.values(), now);
         // A node whose removal is not known to be committed may not have learned of it yet.
         addFollowers(state.decidedMembers(), now);
@@ -204,7 +211,7 @@ final class Replication {
         }
         progress.pacer().answered(message.sequence(), progress.trips(), now);
         if (message.matched() == 0 && progress.flight(message.sequence()) == null) {
-            pingAnswered(progress, now);
+            pingAnswered(progress, message.sequence(), now);
             return;
         }
         if (progress.state() != Progress.State.SNAPSHOTTING) {
@@ -238,9 +245,9 @@ final class Replication {
         followers.values().forEach(progress -> progress.pieces().stop());
     }
 
-    private void pingAnswered(Progress progress, long now) {
+    private void pingAnswered(Progress progress, long sequence, long now) {
         boolean returned = progress.unresponsive(timeout(), now);
-        progress.heard(now);
+        progress.pingAnswered(sequence, now);
         if (returned) {
             probe(progress, false, now);
         }
@@ -338,6 +345,11 @@ final class Replication {
     }
 
     void feedAll(long now) {
+        if (countedTo < state.tail().lastIndex()) {
+            appendedBytes += state.tail().bytesAfter(countedTo);
+            appendedBatches++;
+            countedTo = state.tail().lastIndex();
+        }
         for (Progress progress : followers.values()) {
             feed(progress, now);
         }
@@ -352,6 +364,7 @@ final class Replication {
                 progress.refill().overtaken();
             }
             progress.pulled(snapshot, state.tail().lastIndex(), now);
+            progress.meter().pulled(state, snapshot, fraction, now);
         }
     }
 
@@ -411,8 +424,8 @@ final class Replication {
         if (pin >= state.tail().base().index() && progress.refill().reportOverflow()) {
             state.emit(new Effect.Warn(progress.peer() + " needs the log after index " + pin + ", which has outgrown "
                     + state.limits().retentionSetting()
-                    + ", so it will need a newer snapshot. If this recurs, raise that"
-                    + " limit, reduce the load, or give that node a faster link or disk."));
+                    + ", so it will need a newer snapshot. If this recurs, run explain on this node for the cause"
+                    + " and the remedy."));
         }
         return CompactedPrefix.NO_PIN;
     }
@@ -510,6 +523,7 @@ final class Replication {
 
     /** Sends as many entries as the window allows, or else a new commit index. */
     private void feed(Progress progress, long now) {
+        progress.meter().sample(state, appendedBytes, appendedBatches, now);
         if (progress.windowOpen() && overtaken(progress)) {
             probe(progress, true, now);
             return;

@@ -11,7 +11,7 @@ import java.util.List;
  */
 public final class EvictedEntries {
     /** The heap that the embedded journal's index takes for a record, on average. */
-    private static final long RECORD_INDEX_BYTES = 32;
+    public static final long RECORD_INDEX_BYTES = 32;
 
     private static final long SPAN_BYTES = 64 << 10;
     /** An entry that exceeds a message has its own span, so that its size is known before it is read. */

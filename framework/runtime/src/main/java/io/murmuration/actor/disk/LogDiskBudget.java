@@ -7,7 +7,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Bounds the size of all logs in a node's journal. Each log is entitled to an equal share, and may also use what the
- * others leave. Thread-safe.
+ * others leave. Entries that a snapshot includes give way to those that another log cannot drop, so what one group
+ * retains for a slow member or an archiver never makes another refuse commands. Thread-safe.
  */
 public final class LogDiskBudget {
     /** A log with less could not accept a few large commands. */
@@ -20,6 +21,7 @@ public final class LogDiskBudget {
     private final RecentWrites writes = new RecentWrites(RECENT_BYTES);
     private final LongSupplier bytesMax;
     private final AtomicLong held = new AtomicLong();
+    private final AtomicLong required = new AtomicLong();
     private final AtomicInteger parts = new AtomicInteger();
 
     public LogDiskBudget(long bytesMax) {
@@ -40,15 +42,20 @@ public final class LogDiskBudget {
         private final RecentWrites.Writer writer = writes.new Writer();
         private boolean started;
         private long counted;
+        private long countedRequired;
         private long dueAt;
 
         private Part(long now) {
             dueAt = now;
         }
 
-        /** Reports the log's size. Returns whether it should be told its limits again. */
-        public boolean adjust(long bytes, long now) {
-            if (Math.abs(bytes - counted) < Math.min(STEP_BYTES, bytesMax.getAsLong() / 16) && now - dueAt < 0) {
+        /**
+         * Reports the log's size, and the part of it that no snapshot includes. Returns whether it should be told its
+         * limits again.
+         */
+        public boolean adjust(long bytes, long requiredBytes, long now) {
+            long change = Math.max(Math.abs(bytes - counted), Math.abs(requiredBytes - countedRequired));
+            if (change < Math.min(STEP_BYTES, bytesMax.getAsLong() / 16) && now - dueAt < 0) {
                 return false;
             }
             // The first report is of the recovered log.
@@ -56,6 +63,8 @@ public final class LogDiskBudget {
             started = true;
             held.addAndGet(bytes - counted);
             counted = bytes;
+            required.addAndGet(requiredBytes - countedRequired);
+            countedRequired = requiredBytes;
             dueAt = now + INTERVAL_NANOS;
             return true;
         }
@@ -79,12 +88,23 @@ public final class LogDiskBudget {
             return Math.max(Math.min(SHARE_BYTES_MIN, bytesMax.getAsLong()), bytesMax.getAsLong() / parts.get());
         }
 
+        public int logs() {
+            return parts.get();
+        }
+
+        /** The limit of the entries that no snapshot includes. */
         public long limit() {
+            return Math.max(equalShare(), bytesMax.getAsLong() - (required.get() - countedRequired));
+        }
+
+        /** The limit of the entries that are retained for others. */
+        public long retentionLimit() {
             return Math.max(equalShare(), bytesMax.getAsLong() - (held.get() - counted));
         }
 
         public void leave() {
             held.addAndGet(-counted);
+            required.addAndGet(-countedRequired);
             parts.decrementAndGet();
         }
     }

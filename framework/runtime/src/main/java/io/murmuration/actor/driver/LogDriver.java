@@ -80,7 +80,9 @@ public final class LogDriver {
         if (message instanceof PurgeStep step && core.hasDroppedTo(step.index())) {
             host.toStore(step);
         }
-        if (disk.adjust(core.retainedBytes(), now)) {
+        if (disk.adjust(core.retainedBytes(), core.bytesAfterSnapshot(), now)) {
+            long volume = unsaved == null ? Long.MAX_VALUE : unsaved.space().logBytesMax();
+            core.limitRetention(disk.retentionLimit(), disk.logs(), volume);
             core.limitArchivePins(disk.equalShare());
             perform(core.shareDisk(disk.routineShare(), disk.limit(), now));
         }

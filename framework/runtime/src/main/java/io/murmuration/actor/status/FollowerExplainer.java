@@ -3,6 +3,7 @@ package io.murmuration.actor.status;
 import io.murmuration.core.election.Heard;
 import io.murmuration.core.log.FollowerView;
 import io.murmuration.core.log.FollowerView.ReplicationState;
+import io.murmuration.core.log.Lag;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.snapshot.SnapshotsView.Served;
@@ -29,7 +30,7 @@ record FollowerExplainer(
     static final long LOG_SILENT_TIMEOUTS = 5;
     /** The number of election timeouts without progress that counts as a stall. */
     static final long STILL_TIMEOUTS = 4;
-    /** A member that is advancing and lags by fewer entries counts as caught up. */
+    /** A member that is advancing and lags by fewer entries counts as caught up, unless it lags steadily. */
     static final long BEHIND_ENTRIES = 1_000;
 
     /** Returns the problem, beginning with the member's name, or null if there is none. */
@@ -114,10 +115,11 @@ record FollowerExplainer(
                     end,
                     seconds(follower.stillness()));
         }
-        return end - match < BEHIND_ENTRIES
-                ? null
-                : String.format(
-                        Locale.ROOT, "%s has the log up to index %,d of %,d and is catching up", name, match, end);
+        if (end - match < BEHIND_ENTRIES && follower.lag() == null) {
+            return null;
+        }
+        return String.format(Locale.ROOT, "%s has the log up to index %,d of %,d", name, match, end)
+                + (advice() == null ? " and is catching up" : "");
     }
 
     /**
@@ -143,6 +145,10 @@ record FollowerExplainer(
         if (silence() >= SILENT_TIMEOUTS * timeout) {
             return ". Check that it is running, has started this group and is reachable from this node.";
         }
+        String advice = advice();
+        if (advice != null) {
+            return ". " + advice;
+        }
         if (follower.silence() >= LOG_SILENT_TIMEOUTS * timeout || (heard != null && !heard.well())) {
             return ". Check its disk, and run explain on it.";
         }
@@ -157,6 +163,19 @@ record FollowerExplainer(
                         ? ". Check its disk, and run explain on it."
                         : ". Wait; if the gap grows, reduce the load or give it a faster disk.";
         };
+    }
+
+    /** Why the member stays behind although it makes progress, and the remedy; null if that is not the case. */
+    private @Nullable String advice() {
+        Lag lag = follower.lag();
+        boolean advances = switch (follower.replicationState()) {
+            case LACKS, DAMAGED -> false;
+            case PULLS -> true;
+            default -> follower.stillness() < STILL_TIMEOUTS * timeout;
+        };
+        return lag != null && lag.persists() && advances
+                ? lag.advice(follower.peer().node())
+                : null;
     }
 
     /** The time since any actor of the member last responded. */

@@ -9,7 +9,7 @@ public final class IdleLogs {
     public static void add(SimHost host, int count, long diskBytesEach) {
         for (int added = 0; added < count; added++) {
             host.memory().join(MemoryUse.LOGS, () -> {});
-            host.logDisk().join(0).adjust(diskBytesEach, 0);
+            host.logDisk().join(0).adjust(diskBytesEach, 0, 0);
         }
     }
 }

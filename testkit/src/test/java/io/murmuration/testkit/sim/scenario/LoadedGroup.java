@@ -32,8 +32,8 @@ class LoadedGroup extends EngineGroup {
     private final ScenarioCalls calls = new ScenarioCalls();
     private final InvariantChecker checker;
     private final NodeLimits limits;
-    private final long diskBytes;
     private final long memoryBytes;
+    private long diskBytes;
     private SimCall call;
 
     LoadedGroup(NodeLimits limits, long diskBytes, long memoryBytes) {
@@ -65,6 +65,10 @@ class LoadedGroup extends EngineGroup {
         engine.addHosts(Stream.concat(Stream.of(this), Stream.of(neighbors)).toList());
         nodes().forEach(node -> node.host().start());
         engine.runFor(10 * T);
+    }
+
+    void limitDisk(long bytes) {
+        diskBytes = bytes;
     }
 
     void runFor(long nanos) {

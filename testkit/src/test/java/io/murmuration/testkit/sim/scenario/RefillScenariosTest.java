@@ -3,17 +3,22 @@ package io.murmuration.testkit.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.actor.Wire;
+import io.murmuration.core.log.Lag;
+import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.SnapshotRpc;
 import io.murmuration.testkit.sim.node.ActorKind;
+import io.murmuration.testkit.sim.node.IdleLogs;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.profile.NodeLimits;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** A member returns while the caller fills the disk limit of the log in about ten election timeouts. */
@@ -40,37 +45,111 @@ final class RefillScenariosTest {
         member.host().start();
     }
 
-    /** Returns the commands of each election timeout until the member has caught up. */
-    private List<Integer> refill() {
-        List<Integer> rates = new ArrayList<>();
+    /** Writes at the full rate until the member has caught up and is no longer reported. */
+    private void refill() {
+        int timeouts = 0;
         do {
-            rates.add(group.write(1));
-            assertThat(group.leader().log().retainedBytes()).isLessThan(DISK_BYTES + 2 * COMMAND_BYTES);
-            assertThat(rates).as("the duration of the refill").hasSizeLessThan(100);
-        } while (member.log().commit() < group.leader().log().commit() - 10);
-        return rates;
+            assertThat(group.write(1)).isEqualTo(FULL_RATE);
+            assertThat(++timeouts).as("the duration of the refill").isLessThan(150);
+        } while (member.log().commit() < group.leader().log().commit() - 10 || lag() != null);
+    }
+
+    private @Nullable Lag lag() {
+        LogView view = group.leader().log().view(group.leader().nanos());
+        return Objects.requireNonNull(view.leading()).followers().stream()
+                .filter(follower -> follower.peer().node().equals(member.name()))
+                .findFirst()
+                .orElseThrow()
+                .lag();
+    }
+
+    /** Writes at the full rate, and returns the advice, which there must be throughout the second half. */
+    private String staysBehind(int timeouts) {
+        assertThat(group.write(timeouts / 2)).isEqualTo(timeouts / 2 * FULL_RATE);
+        for (int i = 0; i < timeouts / 2; i++) {
+            assertThat(group.write(1)).isEqualTo(FULL_RATE);
+            assertThat(group.leader().log().retainedBytes()).isLessThan(DISK_BYTES + 40 * COMMAND_BYTES);
+            assertThat(lag()).isNotNull().matches(Lag::persists);
+        }
+        return Objects.requireNonNull(lag()).advice(member.name());
+    }
+
+    private static long number(String advice, String pattern) {
+        Matcher matcher = Pattern.compile(pattern).matcher(advice);
+        assertThat(matcher.find()).as(advice).isTrue();
+        return Long.parseLong(matcher.group(1).replace(",", ""));
+    }
+
+    private void follow(String advice) {
+        group.limitDisk(number(advice, "log-disk-bytes-max to at least (\\d+)MiB") << 20);
     }
 
     @Test
-    void aSlowDownloadSlowsNobody() {
-        assertThat(group.write(40)).isEqualTo(40 * FULL_RATE);
-    }
-
-    @Test
-    void aFastRefillSlowsNobody() {
+    void aFastRefillNeedsOneDownload() {
         downloadNanos = 2 * T;
 
-        assertThat(refill()).containsOnly(FULL_RATE);
+        refill();
+
         assertThat(downloads).hasSize(1);
+    }
+
+    @Test
+    void theAdvisedLimitLetsASlowDownloadFinish() {
+        follow(staysBehind(60));
+
+        refill();
+    }
+
+    @Test
+    void theAdvisedLimitLetsASlowInstallationFinish() {
+        downloadNanos = T;
+        installNanos = 40 * T;
+        String advice = staysBehind(90);
+        assertThat(advice).startsWith("The refill of " + member.name() + " cannot finish, because its disk or CPU");
+        assertThat(number(advice, "at least (\\d+)MiB")).isBetween(6L, 8L);
+
+        follow(advice);
+
+        refill();
+    }
+
+    @Test
+    void theAdviceCoversTheOtherLogsOfTheNode() {
+        downloadNanos = T;
+        installNanos = 40 * T;
+        group.nodes().forEach(node -> IdleLogs.add(node.host(), 3, 1L << 30));
+        String advice = staysBehind(90);
+        assertThat(advice).contains("each of the leader's 4 logs");
+
+        follow(advice);
+
+        refill();
+    }
+
+    @Test
+    void noLimitIsAdvisedForASlowLinkAndTheMemberCatchesUpOnceTheLoadEnds() {
+        downloadNanos = T;
+        refill();
+        entryNanos = T / 15;
+
+        String advice = staysBehind(40);
+
+        assertThat(advice)
+                .contains("its link is too slow", "no murmuration.log-disk")
+                .doesNotContain("Set ");
+        double share = (double) number(advice, "receives ([\\d,]+)") / number(advice, "grows by ([\\d,]+)");
+        assertThat(share).isBetween(0.5, 0.7);
+        group.runFor(20 * T);
+        assertThat(member.log().commit()).isEqualTo(group.leader().log().commit());
+        assertThat(lag()).isNull();
     }
 
     @Test
     void anInstallationThatHangsSlowsNobody() {
         downloadNanos = T;
         installNanos = 1_000 * T;
-        group.write(7);
 
-        assertThat(group.write(15)).isEqualTo(15 * FULL_RATE);
+        assertThat(staysBehind(40)).containsPattern("at least [\\d.]+ s to install");
     }
 
     /** Delays the member's chunks, entries and decoding. */
