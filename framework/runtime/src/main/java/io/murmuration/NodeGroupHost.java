@@ -9,6 +9,9 @@ import io.murmuration.actor.memory.MemoryPool;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.node.NodeRuntime;
 import io.murmuration.actor.replica.NodeActivationHolds;
+import io.murmuration.actor.replica.NodeDiskSpace;
+import io.murmuration.actor.replica.NodeLinkWindows;
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.spi.Ancestry;
 import io.murmuration.spi.CallObserver;
 import io.murmuration.spi.GroupHost;
@@ -216,6 +219,13 @@ final class NodeGroupHost implements GroupHost {
     @Override
     public boolean isStarved() {
         return StarvationMonitor.of(system).problem() != null;
+    }
+
+    @Override
+    public boolean isFitToLead() {
+        return !isStarved()
+                && NodeLinkWindows.of(system).fitness().isFit(System.nanoTime())
+                && NodeDiskSpace.of(system).status().level() != DiskLevel.EXHAUSTED;
     }
 
     @Override

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * repeats it, so a slow one that counted as a stall would never be logged. Thread-safe; on the hot path.
  *
  * <p>A fold is tolerated for a while if it computes, because it would take as long on any member. One that blocks may
- * wait for this node's disk, so it is tolerated only after a dry run of its class has been slow here and has ended.
+ * wait for this node's disk, so it is tolerated only after a dry run of its class has been slow here and has ended, and
+ * only if no fit voter could take over. A fold that is slow on every node leaves none of them fit.
  */
 public final class FoldTimer implements FoldMonitor {
     /** After this time, the Machine turns to its other messages. */
@@ -66,6 +67,9 @@ public final class FoldTimer implements FoldMonitor {
     private long stepAt;
     private long workedAt;
     private boolean folding;
+    /** Whether no fit voter could take over at some time in this step. One that recovers must not interrupt it. */
+    private boolean irreplaceable;
+
     private @Nullable Fold fold;
     private @Nullable String slow;
 
@@ -130,6 +134,7 @@ public final class FoldTimer implements FoldMonitor {
         }
         fold = null;
         folding = folds;
+        irreplaceable = false;
         stepAt = now;
         workedAt = now;
         progress.step();
@@ -163,21 +168,27 @@ public final class FoldTimer implements FoldMonitor {
         return thread != null && clock.getAsLong() - turnAt >= TURN_NANOS;
     }
 
-    /** Whether the Machine is in a long fold that does not count as a stall. */
-    public synchronized boolean toleratesFold() {
+    /**
+     * Whether the Machine is in a long fold that does not count as a stall.
+     *
+     * @param replaceable whether a fit voter could take over
+     */
+    public synchronized boolean toleratesFold(boolean replaceable) {
         long now = clock.getAsLong();
         long nanos = now - stepAt;
+        irreplaceable |= !replaceable && nanos >= timeout / 2;
         boolean tolerates = thread != null
                 && folding
                 && nanos >= timeout / 2
-                && (nanos < allowanceOf(fold, now) || (nanos < COMPUTING_TIMEOUTS * timeout && computes.test(thread)));
+                && ((irreplaceable && nanos < allowanceOf(fold, now))
+                        || (nanos < COMPUTING_TIMEOUTS * timeout && computes.test(thread)));
         workedAt = tolerates ? now : workedAt;
         return tolerates;
     }
 
     /** Whether the Machine is handling a message, and makes progress. */
     public synchronized boolean isBusy() {
-        return toleratesFold() || (thread != null && clock.getAsLong() - workedAt < SLOW_TIMEOUTS * timeout);
+        return toleratesFold(true) || (thread != null && clock.getAsLong() - workedAt < SLOW_TIMEOUTS * timeout);
     }
 
     /** Enables {@link #report}, on whose thread the function runs. */

@@ -125,6 +125,16 @@ public interface GroupHost {
     }
 
     /**
+     * {@return whether this node should be given leaderships} It should not while it is starved, while its disk is
+     * full, or for a while after it has stalled as a leader.
+     *
+     * @since 0.6.0
+     */
+    default boolean isFitToLead() {
+        return !isStarved();
+    }
+
+    /**
      * {@return the memory for HTTP bodies, or null if this node has no budget for them}
      *
      * @since 0.4.0

@@ -9,6 +9,7 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.MachineRpc.StillFolding;
 import io.murmuration.core.model.Payload;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 
 final class FoldTimerTest {
@@ -17,6 +18,7 @@ final class FoldTimerTest {
 
     private long now;
     private boolean computes;
+    private IntPredicate replaceable = timeouts -> false;
     private final FoldTimer timer = new FoldTimer(() -> now, T, thread -> computes);
 
     /** Runs a fold, and returns for how many T it was tolerated. */
@@ -29,7 +31,7 @@ final class FoldTimerTest {
         int tolerated = 0;
         for (int each = 0; each < timeouts; each++) {
             now += T;
-            tolerated += timer.toleratesFold() ? 1 : 0;
+            tolerated += timer.toleratesFold(replaceable.test(each)) ? 1 : 0;
         }
         timer.endTurn();
         return tolerated;
@@ -69,6 +71,17 @@ final class FoldTimerTest {
 
         now += FoldTimer.REMEMBERED * 6 * T;
         assertThat(fold("", 6, true)).isZero();
+    }
+
+    @Test
+    void aFoldThatBlocksIsToleratedOnlyIfNoFitVoterCouldTakeOver() {
+        fold("", 6, true);
+
+        replaceable = timeouts -> true;
+        assertThat(fold("", 6, true)).isZero();
+
+        replaceable = timeouts -> timeouts > 1;
+        assertThat(fold("", 6, true)).isEqualTo(6);
     }
 
     @Test

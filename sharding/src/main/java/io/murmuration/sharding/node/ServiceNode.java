@@ -193,8 +193,8 @@ public final class ServiceNode {
         if (!ready.isDone()) {
             checkStart(map, inspections, scheduler.nanos());
         }
-        // A starved node would lose each leadership again to its healthy followers, and a stopped replica takes none.
-        boolean spared = (context.groups().isStarved() || incompatible) && !map.needsAsLeader(settings.node());
+        // An unfit node would lose each leadership again, and a stopped replica takes none.
+        boolean spared = (!context.groups().isFitToLead() || incompatible) && !map.needsAsLeader(settings.node());
         Profile profile = new Profile(settings.zone(), host, avoidsLeadership || spared);
         Agent.Round round = agent.round(map, inspections, profile, scheduler.nanos());
         if (agent.isFenced()) {

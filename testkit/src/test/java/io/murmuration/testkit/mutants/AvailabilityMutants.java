@@ -57,7 +57,7 @@ final class AvailabilityMutants {
     static List<Mutant> plannedWork() {
         return List.of(
                 Mutant.of("leads before it has replayed", SOURCE, "callers wait for the new leader's replay")
-                        .patch(COORDINATOR, "notYielding(lag.caughtUp(heard, now))", "notYielding(heard)")
+                        .patch("core/election/SuccessorRule.java", "status.isFit() && ", "")
                         .withFaults("PLANNED_WORK", "PRIORITIES")
                         .caughtBy("NO_PLANNED_OUTAGE")
                         .from(63),
@@ -83,7 +83,7 @@ final class AvailabilityMutants {
                         .caughtByUnitTest(
                                 CORE + "log.RemovedNodeStopTest#onlyARemovedNodeStopsWithoutWaitingForItsMachine"),
                 Mutant.of("named target need not have replayed", SOURCE, "a shard's leadership moves too early")
-                        .patch(COORDINATOR, "lag.caughtUp(named, now)", "named")
+                        .patch(COORDINATOR, "voter -> isCaughtUp(voter, now)", "voter -> true")
                         .caughtByUnitTest(CORE + "election.TransferCoordinatorTest#"
                                 + "namedTargetIsChosenOnlyWhenItHasReplayedItsLog"),
                 Mutant.of("leads while its other groups catch up", SOURCE, "that group's commands are refused")

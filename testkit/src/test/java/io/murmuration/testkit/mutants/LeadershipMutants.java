@@ -85,16 +85,10 @@ final class LeadershipMutants {
                         .patch("core/log/BatchGate.java", "holders.transfer().holdsBack()", "false")
                         .caughtByUnitTest(HAND_OVERS + "proposalsAreHeldBeforeAndAfterTheTargetCatchesUp"),
                 Mutant.of("successor cannot win", "stalls", "a leader steps down although no other node can be elected")
-                        .patch(
-                                "core/election/SuccessorRule.java",
-                                "status.fit() && wins(members, status.last(), heard)",
-                                "status.fit()")
+                        .patch("core/election/SuccessorRule.java", "wins(members, status.last(), heard)", "true")
                         .caughtByUnitTest(SUCCESSIONS + "stalledLeaderStaysIfNoVoterCouldWinWithoutIt"),
                 Mutant.of("transfer cooldown ignored", "stalls", "leadership flaps between nodes")
-                        .patch(
-                                "core/election/TransferCooldown.java",
-                                "return ever && now - until < 0;",
-                                "return false;")
+                        .patch("core/election/TransferCoordinator.java", "if (now - retryAt < 0) {", "if (false) {")
                         .caughtByUnitTest(SUCCESSIONS + "automaticTransfersAreAtLeastTenElectionTimeoutsApart"));
     }
 
@@ -106,10 +100,10 @@ final class LeadershipMutants {
                                 "priority transfer during a replay",
                                 "thesis 3.10",
                                 "callers wait for the new leader's replay")
-                        .patch(file, "notYielding(lag.caughtUp(heard, now))", "notYielding(heard)")
+                        .patch("core/election/SuccessorRule.java", "status.isFit() && ", "")
                         .caughtByUnitTest(test + "higherPriorityVoterTakesOverOnlyAfterItsReplay"),
                 Mutant.of("successor chosen during a replay", "thesis 3.10", "callers wait for the new leader's replay")
-                        .patch(file, "ready = lag.caughtUp(heard, now)", "ready = List.copyOf(heard)")
+                        .patch(file, "return Standing.BEHIND;", "return Standing.FIT;")
                         .caughtByUnitTest(test + "voterThatIsStillReplayingIsTheLastChoiceOfASuccessor"));
     }
 }

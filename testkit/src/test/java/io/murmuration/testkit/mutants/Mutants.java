@@ -27,6 +27,7 @@ final class Mutants {
         all.addAll(StallMutants.resigning());
         all.addAll(StallMutants.busy());
         all.addAll(StallMutants.leading());
+        all.addAll(StallMutants.fitness());
         all.addAll(StallMutants.leases());
         all.addAll(SlowDiskMutants.leading());
         all.addAll(SlowDiskMutants.splitVotes());

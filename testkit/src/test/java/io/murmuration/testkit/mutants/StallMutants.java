@@ -74,10 +74,7 @@ final class StallMutants {
     static List<Mutant> leading() {
         return List.of(
                 Mutant.of("priorities ignored", "priorities", "the preferred node never becomes leader")
-                        .patch(
-                                "core/election/PriorityTransfer.java",
-                                "return long2T ? Optional.ofNullable(preferred) : Optional.empty();",
-                                "return Optional.empty();")
+                        .patch(TRANSFER, "higherPriority != null && ", "false && ")
                         .withFaults("PRIORITIES")
                         .caughtBy("LIVENESS")
                         .from(5),
@@ -103,6 +100,41 @@ final class StallMutants {
                                 "lease.holds(now)",
                                 "lease.holds(now - state.allowance)")
                         .caughtByUnitTest(STARVED + "aStarvedLeaderOutlastsItsLeaseWithoutUsingIt"));
+    }
+
+    static List<Mutant> fitness() {
+        String test = "io.murmuration.core.election.FitToLeadTest#";
+        String state = "core/election/ElectionState.java";
+        return List.of(
+                Mutant.of("stall leaves no mark", "fitness", "the leadership returns to a slow node")
+                        .patch(state, "fitness.stalled(this, why, timeout, now);", "")
+                        .caughtByUnitTest(test + "aStallMakesTheNodeUnfitInItsOtherGroupsForALimitedTime"),
+                Mutant.of("mark never grows", "fitness", "a slow node is tried at a fixed rate")
+                        .patch("core/model/time/Backoff.java", "2 * span", "span")
+                        .caughtByUnitTest(test + "eachFailedTrialDoublesTheWaitUpToALimit"),
+                Mutant.of("unfit voter counts as fit", "fitness", "two slow nodes pass the leadership to each other")
+                        .patch(TRANSFER, "said.isUnfit() || ", "")
+                        .caughtByUnitTest(test + "aStalledLeaderPrefersAFitVoter"),
+                Mutant.of("mark sent to earlier releases", "fitness", "they take it for the highest priority")
+                        .patch(state, "announcesFitness() ? HeartbeatReply.UNFIT : 0", "HeartbeatReply.UNFIT")
+                        .caughtByUnitTest(test + "whileEarlierReleasesMayLeadAnUnfitNodeOnlyWithdrawsItsPriority"),
+                Mutant.of("slow folds count as progress", "fitness", "a leader that crawls stays leader")
+                        .patch(TRANSFER, "fit != null && crawls(now)", "false")
+                        .caughtByUnitTest(test + "aLeaderGivesWayAfterThreeSlowFoldsInARow"),
+                Mutant.of("sick node keeps its idle groups", "fitness", "each of its shards stalls in turn")
+                        .patch(TRANSFER, "fit != null && state.fitness.hasSpreadSince(electedAt, now)", "false")
+                        .caughtByUnitTest(test + "aHealthyLeaderGivesWayOnlyOnceTwoOtherGroupsOfItsNodeHaveStalled"),
+                Mutant.of("priority has no back-off", "fitness", "a preferred node that stalls leads again and again")
+                        .patch(TRANSFER, " && !state.priorityPause.lasts(now)", "")
+                        .caughtByUnitTest(test + "aPreferredVoterThatKeepsReturningTheLeadershipGetsItEverMoreRarely"),
+                Mutant.of("slow fold tolerated beside a fit voter", "fitness", "the group puts up with one slow node")
+                        .patch("actor/FoldTimer.java", "irreplaceable && ", "")
+                        .caughtByUnitTest("io.murmuration.actor.FoldTimerTest"
+                                + "#aFoldThatBlocksIsToleratedOnlyIfNoFitVoterCouldTakeOver"),
+                Mutant.of("one lagging voter paces the leader", "fitness", "it costs more than a stopped one")
+                        .patch("core/election/AppliedLag.java", "keepingUp.add(voter);", "")
+                        .caughtByUnitTest("io.murmuration.core.election.TransferCoordinatorTest"
+                                + "#logLearnsOfLaggingFoldsOnlyWhileNoQuorumKeepsUp"));
     }
 
     static List<Mutant> leases() {

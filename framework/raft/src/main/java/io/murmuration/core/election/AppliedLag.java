@@ -3,6 +3,7 @@ package io.murmuration.core.election;
 import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Deadline;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,7 @@ final class AppliedLag {
     /** When a voter was first seen to have applied more than that. */
     private long readySince = Deadline.NEVER;
 
-    /** Since when some healthy member has had entries that it should have applied. */
+    /** Since when no quorum has kept up. */
     private long laggingSince = Deadline.NEVER;
 
     AppliedLag(ElectionState state, long now) {
@@ -66,36 +67,35 @@ final class AppliedLag {
         }
     }
 
-    List<VoterStatus> caughtUp(Collection<VoterStatus> heard, long now) {
-        return heard.stream()
-                .filter(voter -> !isBehind(voter.said().applied())
-                        && !state.catchUps.inAnotherGroup(voter.peer().node(), state, now))
-                .toList();
-    }
-
-    /** Like {@link #caughtUp}, but whatever the state of other groups. */
-    List<VoterStatus> caughtUpInThisGroup(Collection<VoterStatus> heard) {
-        return heard.stream().filter(voter -> !isBehind(voter.said().applied())).toList();
+    boolean catchesUpElsewhere(Peer voter, long now) {
+        return state.catchUps.inAnotherGroup(voter.node(), state, now);
     }
 
     boolean isBehind(long applied) {
         return applied < required;
     }
 
-    /** Whether, for as long as a stall takes, some member has lacked nothing but the time to apply its log. */
-    boolean anyLags(Collection<FollowerContact> followers, long now) {
-        for (FollowerContact follower : followers) {
-            HeartbeatReply said = follower.said;
-            if (said != null
-                    && now - follower.heardAt < state.timeout
-                    && said.healthy()
-                    && said.applied() < Math.min(required, said.last().index())) {
-                laggingSince = laggingSince == Deadline.NEVER ? now : laggingSince;
-                return now - laggingSince >= StallDetector.STALL_TIMEOUTS * state.timeout;
+    /**
+     * Whether, for as long as a stall takes, no quorum has kept up, and a voter has lacked nothing but the time to
+     * apply its log. A slow voter that no quorum needs thus costs no more than a stopped one.
+     */
+    boolean quorumLags(Collection<VoterStatus> heard, long now) {
+        List<VoterStatus> keepingUp = new ArrayList<>();
+        boolean lags = false;
+        for (VoterStatus voter : heard) {
+            HeartbeatReply said = voter.said();
+            if (said.healthy() && !isBehind(said.applied())) {
+                keepingUp.add(voter);
+            } else if (said.healthy() && said.applied() < said.last().index()) {
+                lags = true;
             }
         }
-        laggingSince = Deadline.NEVER;
-        return false;
+        if (!lags || SuccessorRule.isQuorum(state.members, state.self, keepingUp)) {
+            laggingSince = Deadline.NEVER;
+            return false;
+        }
+        laggingSince = laggingSince == Deadline.NEVER ? now : laggingSince;
+        return now - laggingSince >= StallDetector.STALL_TIMEOUTS * state.timeout;
     }
 
     /**

@@ -8,6 +8,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.CatchUps;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.model.time.Fitness;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -57,6 +58,16 @@ public final class Election {
     /** Shares with the node's other groups which nodes are catching up. Called before the first message. */
     public void shareCatchUps(CatchUps shared) {
         state.catchUps = shared;
+    }
+
+    /** Shares with the node's other groups whether it is fit to lead. Called before the first message. */
+    public void shareFitness(Fitness shared) {
+        state.fitness = shared;
+    }
+
+    /** {@return whether a fit voter could take over from this leader, or one has during the current stall} */
+    public boolean isReplaceable(long now) {
+        return roles.isReplaceable(now);
     }
 
     /**
@@ -274,7 +285,7 @@ public final class Election {
     }
 
     /**
-     * Makes this node's priority count as 0 from the next heartbeat on, or restores it.
+     * Makes this node unfit to lead and its priority count as 0 from the next heartbeat on, or restores both.
      *
      * @param suspended whether the node is drained
      */

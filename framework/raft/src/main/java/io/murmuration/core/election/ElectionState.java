@@ -2,9 +2,13 @@ package io.murmuration.core.election;
 
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ElectionRpc;
+import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.Backoff;
 import io.murmuration.core.model.time.CatchUps;
+import io.murmuration.core.model.time.Fitness;
 import io.murmuration.core.model.time.LostTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * effects of the message being handled. Not thread-safe.
  */
 final class ElectionState {
+    private static final int PRIORITY_DOUBLINGS_MAX = 6;
+
     final Peer self;
     final ElectionSettings settings;
     /** T in nanoseconds. */
@@ -25,8 +31,8 @@ final class ElectionState {
     final PendingFences fences = new PendingFences();
     final ElectionTimer timer;
     final StallDetector stalls;
-    /** Starts with each automatic leadership transfer, and outlasts the term. */
-    final TransferCooldown cooldown = new TransferCooldown();
+    /** Starts with each transfer by priority. Outlasts the term, because the target may lose, or give way again. */
+    final Backoff priorityPause = new Backoff(PRIORITY_DOUBLINGS_MAX);
     /** The commit index at which this node last gave way to a {@link SuccessorRule#bridge}. Outlasts the term. */
     long bridgedAt = -1;
 
@@ -55,6 +61,9 @@ final class ElectionState {
     final LostTime quorumGaps;
 
     CatchUps catchUps = new CatchUps();
+    Fitness fitness = new Fitness();
+    /** Whether the stall that made this replica give way has yet to end. */
+    boolean stalledAsLeader;
 
     private List<Effect> effects = new ArrayList<>();
     private Role reportedRole = Role.FOLLOWER;
@@ -79,9 +88,41 @@ final class ElectionState {
         return prioritySuspended ? 0 : settings.priority();
     }
 
-    /** The priority in heartbeat replies. A starved node does not ask for a leadership that it would lose again. */
-    int announcedPriority() {
-        return allowance > 2 * timeout ? 0 : priority();
+    /** Whether this node should lead only if no other can. A starved one would lose a leadership again. */
+    boolean isUnfit(long now) {
+        return campaignsLast(now) || allowance > 2 * timeout || stalls.machineIsSlow(now);
+    }
+
+    /** A starved node is late by itself. */
+    boolean campaignsLast(long now) {
+        return prioritySuspended || !fitness.isFit(now);
+    }
+
+    /** A clause that says why this node is unfit to lead, or null if it is fit. */
+    @Nullable
+    String whyUnfit(long now) {
+        String stall = fitness.problem(now);
+        if (stall != null || !isUnfit(now)) {
+            return stall;
+        }
+        return prioritySuspended
+                ? "it is drained"
+                : allowance > 2 * timeout ? "it is starved of CPU" : "its last fold or query was slow";
+    }
+
+    void markUnfit(String why, long now) {
+        stalledAsLeader = true;
+        fitness.stalled(this, why, timeout, now);
+    }
+
+    /** Earlier releases would take {@link HeartbeatReply#UNFIT} for the highest priority. */
+    boolean announcesFitness() {
+        return members.featureLevel() >= FeatureLevel.BOUNDED_REPLIES;
+    }
+
+    /** The priority in heartbeat replies. */
+    int announcedPriority(long now) {
+        return !isUnfit(now) ? settings.priority() : announcesFitness() ? HeartbeatReply.UNFIT : 0;
     }
 
     void emit(Effect effect) {
@@ -150,6 +191,10 @@ final class ElectionState {
     }
 
     void probeHealth(long now) {
+        if (stalledAsLeader) {
+            fitness.stillStalled(now);
+            stalledAsLeader = !stalls.healthy(now);
+        }
         if (stalls.asksLog(now)) {
             emit(new Effect.AskLogPulse());
         }

@@ -82,7 +82,9 @@ final class LeaderTracker {
             return Deadline.NEVER;
         }
         leaveQuiescence(now);
-        return leaderDown.onHint(LeaderDownHint.rank(state.members, state.self.node(), node), now);
+        int afterFitVoters =
+                state.campaignsLast(now) ? state.members.votingNodes().size() - 1 : 0;
+        return leaderDown.onHint(afterFitVoters + LeaderDownHint.rank(state.members, state.self.node(), node), now);
     }
 
     /** Restarts the election timer from the time when the leader was last heard. */
@@ -243,7 +245,7 @@ final class LeaderTracker {
                 state.stalls.last(),
                 state.stalls.applied(),
                 !state.retiring && state.stalls.healthy(now),
-                state.announcedPriority(),
+                state.announcedPriority(now),
                 quiescence != null);
     }
 

@@ -117,7 +117,7 @@ final class Leadership {
         confirmed(now);
         transfers.check(now);
         transfers.checkLearners(this::appliedBy);
-        transfers.checkLag(followers.values(), now);
+        transfers.checkVoters(now);
     }
 
     private long appliedBy(Peer peer) {
@@ -251,6 +251,10 @@ final class Leadership {
         transfers.step(step, now);
     }
 
+    boolean hasFitVoter(long now) {
+        return transfers.hasFitVoter(now);
+    }
+
     /** This node is shutting down. */
     void retire(long now) {
         askAgain(now);
@@ -295,7 +299,7 @@ final class Leadership {
         boolean before = quiet;
         quiet = state.stalls.settled(now)
                 && reads.isEmpty()
-                && transfers.isIdle()
+                && transfers.isIdle(now)
                 && followers.entrySet().stream().allMatch(each -> isQuiet(each.getKey(), each.getValue(), last));
         if (!before || !quiet) {
             quietSince = now;
@@ -384,7 +388,7 @@ final class Leadership {
         followers.forEach((peer, follower) -> {
             HeartbeatReply said = follower.said;
             if (said != null && now - follower.heardAt < state.timeout && state.members.votes(peer)) {
-                heard.add(new VoterStatus(peer, said, state.members.voters().contains(peer)));
+                heard.add(new VoterStatus(peer, said, transfers.standing(peer, said, now)));
             }
         });
         return heard;

@@ -210,7 +210,9 @@ final class RoleTransitions {
 
     void deadlineReached(long now) {
         if (leadership == null) {
-            if (!awaitsOthers() || !state.timer.extend(state.allowance, now)) {
+            // Timeouts differ by less than T, so each fit voter campaigns before an unfit one.
+            long deference = leaderTracker.leader() != null && state.campaignsLast(now) ? state.timeout : 0;
+            if (!awaitsOthers() || !state.timer.extend(state.allowance + deference, now)) {
                 stand(now);
             }
         } else if (!leadership.hasQuorum(now)) {
@@ -231,7 +233,11 @@ final class RoleTransitions {
         NoLeaderReason why =
                 leader != null ? null : NoLeaderReason.of(state, contacts, campaign, voteHandler.inGrace(now), now);
         List<Heard> others = leadership == null ? List.of() : leadership.heard(now);
-        return new View(role(), state.term(), leader, why, state.stalls.health(now), others);
+        return new View(role(), state.term(), leader, why, state.stalls.health(now), others, state.whyUnfit(now));
+    }
+
+    boolean isReplaceable(long now) {
+        return leadership == null ? state.stalledAsLeader : leadership.hasFitVoter(now);
     }
 
     boolean isQuiescent() {

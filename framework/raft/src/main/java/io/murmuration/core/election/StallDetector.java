@@ -10,7 +10,8 @@ import java.util.function.Supplier;
  *
  * <p>A stall is a probe that stays unanswered for {@link #STALL_TIMEOUTS} T, or work that waits that long without
  * progress. Any progress counts, however slow: a disk that takes 3 T per write is not stalled, nor is an actor that
- * works through a long mailbox. Time in which this node neither led nor heard a leader, or was paused, is not counted.
+ * works through a long mailbox. A Machine whose steps each take more than T is reported as crawling instead. Time in
+ * which this node neither led nor heard a leader, or was paused, is not counted.
  *
  * <p>A component is probed again only after it has answered, so that a hung actor's mailbox does not fill up, and at
  * most every T/20, so that read rounds add no load.
@@ -23,6 +24,9 @@ final class StallDetector {
 
     /** After this many answers to probes, whatever was waiting in the actor's mailbox has been handled. */
     private static final int ANSWERS_MAX = 4;
+
+    /** After this many slow steps in a row, the Machine crawls. Fewer may be due to the commands. */
+    private static final int CRAWLING_STEPS = 3;
 
     private final long timeout;
     private final Probe log = new Probe();
@@ -41,6 +45,12 @@ final class StallDetector {
 
     /** What a starved node adds to the time that makes a stall. */
     private long extension;
+    /** When the Machine was last probed, or ended a step. */
+    private long steppedAt;
+    /** How many of its steps in a row have taken more than T, and until when the next one continues that series. */
+    private int slowSteps;
+
+    private long slowUntil;
 
     private static final class Probe {
         boolean ever;
@@ -97,7 +107,9 @@ final class StallDetector {
 
     boolean asksMachine(long now) {
         discountGap(now);
-        return asks(machine, now);
+        boolean asks = asks(machine, now);
+        steppedAt = asks ? now : steppedAt;
+        return asks;
     }
 
     /** A large entry may take longer than any timeout to commit, and would take as long under another leader. */
@@ -120,6 +132,7 @@ final class StallDetector {
 
     void machineAnswered(long index, long now) {
         discountGap(now);
+        machineStepped(now);
         machine.unanswered = false;
         machine.answered = true;
         fold.answers++;
@@ -139,12 +152,34 @@ final class StallDetector {
 
     /** Takes whether the Machine has done other work than its probe, and whether it is in a fold that may be slow. */
     void machineWorked(boolean stepped, BooleanSupplier toleratesFold, long now) {
+        if (stepped) {
+            machineStepped(checkedAt);
+        }
         boolean folds = isLate(machine, now) && toleratesFold.getAsBoolean();
         if (folds || (stepped && isLate(machine, now))) {
             machine.since = checkedAt;
             fold.answers = folds ? 0 : fold.answers;
             fold.excuse();
         }
+    }
+
+    private void machineStepped(long at) {
+        long took = machine.unanswered ? at - steppedAt : 0;
+        steppedAt = at;
+        if (took >= timeout + extension) {
+            slowSteps = machineIsSlow(at - took) ? Math.min(CRAWLING_STEPS, slowSteps + 1) : 1;
+            slowUntil = at + Math.min(took, STALL_TIMEOUTS * timeout);
+        }
+    }
+
+    /** Whether the Machine has just ended a step that took more than T. */
+    boolean machineIsSlow(long now) {
+        return slowSteps > 0 && now - slowUntil < 0;
+    }
+
+    /** Whether the Machine makes progress, but spends most of its time in steps that take more than T. */
+    boolean machineCrawls(long now) {
+        return slowSteps == CRAWLING_STEPS && machineIsSlow(now);
     }
 
     void nameFoldsBy(Supplier<String> sentence) {
@@ -273,6 +308,7 @@ final class StallDetector {
             log.since += gap;
             machine.at += gap;
             machine.since += gap;
+            steppedAt += gap;
             disk.since += gap;
             fold.since += gap;
             majority.since += gap;

@@ -1,10 +1,10 @@
 package io.murmuration.core.election;
 
+import io.murmuration.core.election.VoterStatus.Standing;
 import io.murmuration.core.model.ElectionRpc.CampaignNow;
 import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Quorum;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -18,12 +18,19 @@ import org.jspecify.annotations.Nullable;
  * <p>Log normally catches the successor up first, so that no entry is lost. If Log or its disk is stalled, or no
  * entries reach a majority, the successor is told to campaign with the log that it has. If no voter could win, this
  * node remains leader: a stalled leader is better than none.
+ *
+ * <p>A leader that gives way because of a stall marks its node as unfit to lead. A stall moves the leadership to the
+ * best voter that can take it, and every other automatic transfer only to a fit one.
  */
 final class TransferCoordinator {
+    /** How many election timeouts pass between two automatic transfers, at least. */
+    private static final int RETRY_TIMEOUTS = 10;
+    /** For how many election timeouts a voter with a higher priority must have been fit without interruption. */
+    private static final int STEADY_TIMEOUTS = 2;
+
     private final ElectionState state;
     private final LongFunction<Collection<VoterStatus>> voters;
     private final Lease lease;
-    private final PriorityTransfer preference;
     private final AppliedLag lag;
     /** The chosen successor, from the time when Log or the successor itself is told. */
     private @Nullable Peer successor;
@@ -33,11 +40,18 @@ final class TransferCoordinator {
     /** A request that came before the first answer to this leader's heartbeats. */
     private HandOverStep.@Nullable Wanted early;
 
-    private final long earlyUntil;
+    private final long electedAt;
     private List<Peer> replaying = List.of();
     private List<Peer> yielding = List.of();
+    private List<String> unfit = List.of();
     private boolean lagging;
-    private boolean preferred;
+    /** The fit voter with the highest priority above this node's, and since when it has been that. */
+    private @Nullable Peer preferred;
+
+    private long preferredSince;
+    /** When this leader may next give way. A transfer by priority has its own pause, which must not delay that. */
+    private long retryAt;
+
     private boolean leaving;
     private boolean stuckReported;
 
@@ -56,10 +70,10 @@ final class TransferCoordinator {
         this.state = state;
         this.voters = voters;
         this.lease = lease;
-        this.preference = new PriorityTransfer(state, now);
         this.lag = new AppliedLag(state, now);
         this.checkAt = now;
-        this.earlyUntil = now + state.timeout / 2;
+        this.electedAt = now;
+        this.retryAt = now;
     }
 
     /** Starts, repeats or abandons a transfer as needed. Does so at most every T/20, since rounds can be frequent. */
@@ -73,7 +87,7 @@ final class TransferCoordinator {
             wanted(early, now);
         }
         if (successor != null && now - until >= 0) {
-            failed(now);
+            failed();
         }
         if (campaigns) {
             tell(now);
@@ -108,17 +122,43 @@ final class TransferCoordinator {
         }
     }
 
-    /** Tells Log when a member begins or ceases to lag behind with its applied index. */
-    void checkLag(Collection<FollowerContact> followers, long now) {
-        if (lag.anyLags(followers, now) != lagging) {
+    /** Tells Log when the quorum begins or ceases to lag behind, and when the unfit voters have changed. */
+    void checkVoters(long now) {
+        Collection<VoterStatus> heard = voters.apply(now);
+        if (lag.quorumLags(heard, now) != lagging) {
             lagging = !lagging;
             answer(new HandOverStep.Lagging(lagging));
         }
+        List<String> current = heard.stream()
+                .filter(voter -> voter.said().isUnfit())
+                .map(voter -> voter.peer().node())
+                .toList();
+        if (!current.equals(unfit)) {
+            unfit = current;
+            answer(new HandOverStep.Unfit(current));
+        }
+    }
+
+    /** Judges how well a voter would lead. */
+    Standing standing(Peer voter, HeartbeatReply said, long now) {
+        if (!said.healthy() || !state.members.voters().contains(voter)) {
+            return Standing.UNABLE;
+        } else if (lag.isBehind(said.applied())) {
+            return Standing.BEHIND;
+        } else if (said.isUnfit() || yielding.contains(voter)) {
+            return Standing.UNFIT;
+        }
+        return lag.catchesUpElsewhere(voter, now) ? Standing.CATCHING_UP_ELSEWHERE : Standing.FIT;
+    }
+
+    /** Whether another voter is known to be fit. */
+    boolean hasFitVoter(long now) {
+        return state.announcesFitness() && voters.apply(now).stream().anyMatch(VoterStatus::isFit);
     }
 
     /** Whether no transfer is in progress or pending. */
-    boolean isIdle() {
-        return successor == null && early == null && !leaving;
+    boolean isIdle(long now) {
+        return successor == null && early == null && !leaving && !state.fitness.hasSpreadSince(electedAt, now);
     }
 
     /** Handles Log's step in a transfer. */
@@ -130,7 +170,7 @@ final class TransferCoordinator {
         } else if (step instanceof HandOverStep.Yielding known) {
             yielding = known.voters();
         } else if (step instanceof HandOverStep.GivenUp && successor != null) {
-            failed(now);
+            failed();
         }
     }
 
@@ -153,14 +193,27 @@ final class TransferCoordinator {
         Collection<VoterStatus> heard = voters.apply(now);
         List<VoterStatus> named =
                 heard.stream().filter(status -> status.peer().node().equals(to)).toList();
-        Optional<Peer> chosen = to == null ? best(heard, now) : SuccessorRule.furthest(lag.caughtUp(named, now));
-        if (chosen.isPresent()) {
+        Optional<Peer> chosen = to == null
+                ? SuccessorRule.best(heard, any -> true)
+                : SuccessorRule.best(named, voter -> isCaughtUp(voter, now));
+        if (state.prioritySuspended
+                && named.stream().anyMatch(voter -> voter.said().isUnfit())
+                && hasFitVoter(now)) {
+            // A drain names the voters in turn.
+            answer(new HandOverStep.Nobody(to + " is unfit to lead, so this drained node prefers another voter."
+                    + " Choose that one, or cancel the drain."));
+        } else if (chosen.isPresent()) {
             choose(chosen.get(), now);
-        } else if (now - earlyUntil < state.allowance) {
+        } else if (now - electedAt < state.timeout / 2 + state.allowance) {
             early = request;
         } else {
             answer(refusal(to, named));
         }
+    }
+
+    /** A request that names an unfit voter is obeyed, because its sender may know that the cause has ended. */
+    private boolean isCaughtUp(VoterStatus voter, long now) {
+        return voter.standing() != Standing.BEHIND && !lag.catchesUpElsewhere(voter.peer(), now);
     }
 
     private HandOverStep refusal(@Nullable String to, List<VoterStatus> named) {
@@ -173,10 +226,10 @@ final class TransferCoordinator {
                     to + " does not answer heartbeats, so it cannot lead. Check that it is running, or choose another"
                             + " voter.",
                     true);
-        } else if (named.get(0).fit() && !lag.isBehind(named.get(0).said().applied())) {
+        } else if (named.get(0).canLead() && named.get(0).standing() != Standing.BEHIND) {
             return new HandOverStep.NotYet(
                     to + " is catching up in other groups. The transfer starts when it has caught up.", false);
-        } else if (named.get(0).fit()) {
+        } else if (named.get(0).canLead()) {
             return new HandOverStep.NotYet(
                     to + " has applied the log only up to index "
                             + named.get(0).said().applied() + ". The transfer starts when it has caught up.",
@@ -187,31 +240,19 @@ final class TransferCoordinator {
                         + " lead. Check that node, or choose another voter.");
     }
 
-    private Optional<Peer> best(Collection<VoterStatus> heard, long now) {
-        List<VoterStatus> ready = lag.caughtUp(heard, now);
-        return SuccessorRule.furthest(notYielding(ready))
-                .or(() -> SuccessorRule.furthest(ready))
-                .or(() -> SuccessorRule.furthest(lag.caughtUpInThisGroup(heard)))
-                .or(() -> SuccessorRule.furthest(heard));
-    }
-
-    private List<VoterStatus> notYielding(Collection<VoterStatus> heard) {
-        return heard.stream().filter(voter -> !yielding.contains(voter.peer())).toList();
-    }
-
     private void leave(Collection<VoterStatus> heard, long now) {
-        best(heard, now).ifPresentOrElse(best -> choose(best, now), () -> state.emit(new Effect.Relieved()));
+        SuccessorRule.best(heard, any -> true)
+                .ifPresentOrElse(best -> choose(best, now), () -> state.emit(new Effect.Relieved()));
     }
 
     /** If Log, its disk or replication is stalled, tells a successor to campaign without catching up. */
     private boolean transferWithoutCatchUp(Collection<VoterStatus> heard, long now) {
         boolean log = state.stalls.logHangs(now);
         boolean disk = state.stalls.diskHangs(now);
-        boolean grey = greyAt != state.stalls.commit() && state.stalls.nothingCommits(now) && majorityAnswers(heard);
-        if (!log && !disk && !grey) {
-            return false;
-        }
-        if (state.cooldown.lasts(now)) {
+        boolean grey = greyAt != state.stalls.commit()
+                && state.stalls.nothingCommits(now)
+                && SuccessorRule.isQuorum(state.members, state.self, heard);
+        if ((!log && !disk && !grey) || now - retryAt < 0) {
             return false;
         }
         Peer winner = SuccessorRule.winner(state.members, heard).orElse(null);
@@ -228,7 +269,8 @@ final class TransferCoordinator {
         if (winner == null) {
             return false;
         }
-        state.cooldown.begin(TransferCooldown.TIMEOUTS * state.timeout, now);
+        retryAt = now + RETRY_TIMEOUTS * state.timeout;
+        state.markUnfit(log ? "its Log stalled" : disk ? "its disk stalled" : "nothing was committed", now);
         campaign(winner, now);
         return true;
     }
@@ -244,44 +286,65 @@ final class TransferCoordinator {
         return bridge.get();
     }
 
-    /** Starts a regular transfer if the fold is stalled or far behind, or a voter has a higher priority. */
+    /** Starts a regular transfer if this node is a bad leader, or a voter has a higher priority. */
     private void transferAfterCatchUp(Collection<VoterStatus> heard, long now) {
-        boolean hangs = state.stalls.machineHangs(now);
         Peer ready = lag.readySooner(heard, now).orElse(null);
-        Peer higherPriority =
-                preference.now(notYielding(lag.caughtUp(heard, now)), now).orElse(null);
-        if (state.cooldown.lasts(now)) {
+        Peer higherPriority = steadilyPreferred(heard, now);
+        if (now - retryAt < 0) {
             return;
         }
-        if (hangs) {
-            Peer ahead =
-                    SuccessorRule.appliedMore(state.stalls.applied(), heard).orElse(null);
-            String fold = state.stalls.currentFold();
-            reportStuck("This node has applied no command for " + millis(StallDetector.STALL_TIMEOUTS) + " ms. "
-                    + (fold.isEmpty()
-                            ? "Check whether its fold or a query hangs, or its entities wait for memory."
-                            : fold)
-                    + " "
-                    + whoTakesOver(ahead));
-            if (ahead != null) {
-                state.cooldown.begin(TransferCooldown.TIMEOUTS * state.timeout, now);
-                choose(ahead, now);
-            }
+        Peer fit = SuccessorRule.best(heard, VoterStatus::isFit).orElse(null);
+        if (state.stalls.machineHangs(now)) {
+            foldStalled(heard, now);
         } else if (ready != null) {
             reportStuck("This node is still applying the log from before its election. " + whoTakesOver(ready));
-            state.cooldown.begin(TransferCooldown.TIMEOUTS * state.timeout, now);
-            choose(ready, now);
-        } else if (higherPriority != null) {
-            state.cooldown.begin(TransferCooldown.TIMEOUTS * state.timeout, now);
-            preferred = true;
+            giveWay(ready, now);
+        } else if (fit != null && crawls(now)) {
+            reportStuck("Several folds or queries in a row have each taken more than " + millis(1)
+                    + " ms on this node. Check what they wait for. " + whoTakesOver(fit));
+            state.markUnfit("its folds or queries were slow", now);
+            giveWay(fit, now);
+        } else if (fit != null && state.fitness.hasSpreadSince(electedAt, now)) {
+            giveWay(fit, now);
+        } else if (higherPriority != null && !state.priorityPause.lasts(now)) {
+            state.priorityPause.begin(RETRY_TIMEOUTS * state.timeout, now);
             choose(higherPriority, now);
         } else if (state.stalls.healthy(now)) {
             stuckReported = false;
         }
     }
 
-    private boolean majorityAnswers(Collection<VoterStatus> heard) {
-        return Quorum.reached(state.members, voter -> voter.equals(state.self) || SuccessorRule.has(heard, voter));
+    private void foldStalled(Collection<VoterStatus> heard, long now) {
+        Peer ahead = SuccessorRule.appliedMore(state.stalls.applied(), heard).orElse(null);
+        String fold = state.stalls.currentFold();
+        reportStuck("This node has applied no command for " + millis(StallDetector.STALL_TIMEOUTS) + " ms. "
+                + (fold.isEmpty() ? "Check whether its fold or a query hangs, or its entities wait for memory." : fold)
+                + " " + whoTakesOver(ahead));
+        if (ahead != null) {
+            state.markUnfit("a fold or query stalled", now);
+            giveWay(ahead, now);
+        }
+    }
+
+    /**
+     * While voters cannot announce that they are unfit, a node that is unfit itself stays, or slow ones would rotate.
+     */
+    private boolean crawls(long now) {
+        return state.stalls.machineCrawls(now) && (state.announcesFitness() || state.fitness.isFit(now));
+    }
+
+    private @Nullable Peer steadilyPreferred(Collection<VoterStatus> heard, long now) {
+        Peer current = SuccessorRule.preferred(state.priority(), heard).orElse(null);
+        if (current == null || !current.equals(preferred)) {
+            preferred = current;
+            preferredSince = now;
+        }
+        return now - preferredSince >= STEADY_TIMEOUTS * state.timeout ? current : null;
+    }
+
+    private void giveWay(Peer to, long now) {
+        retryAt = now + RETRY_TIMEOUTS * state.timeout;
+        choose(to, now);
     }
 
     private static String whoTakesOver(@Nullable Peer successor) {
@@ -330,13 +393,9 @@ final class TransferCoordinator {
     }
 
     /** The successor did not take over, so this node remains leader. */
-    private void failed(long now) {
-        if (preferred) {
-            preference.failed(now);
-        }
+    private void failed() {
         successor = null;
         campaigns = false;
-        preferred = false;
     }
 
     private void answer(HandOverStep step) {

@@ -8,6 +8,7 @@ import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.core.model.admin.AdminResponse;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ final class LeadershipTransfer {
     private final AdminRequestDeduplicator deduplicator;
     private final long term;
     private final List<Waiter> waiters = new ArrayList<>();
+    private List<String> unfit = List.of();
     private Phase phase = Phase.IDLE;
     private @Nullable String wanted;
     private @Nullable Peer target;
@@ -102,6 +104,8 @@ final class LeadershipTransfer {
     void step(HandOverStep step, long now) {
         if (step instanceof HandOverStep.Chosen chosen) {
             chosen(chosen.to(), now);
+        } else if (step instanceof HandOverStep.Unfit known) {
+            unfit = known.voters();
         } else if (step instanceof HandOverStep.Nobody nobody && phase == Phase.ASKING) {
             end(new AdminResponse.Declined(nobody.why()), false);
         } else if (step instanceof HandOverStep.NotYet later && phase == Phase.ASKING) {
@@ -110,6 +114,11 @@ final class LeadershipTransfer {
                     || waiters.stream().anyMatch(each -> each.node().equals(wanted));
             end(waits ? new AdminResponse.InProgress(later.why()) : new AdminResponse.Declined(later.why()), false);
         }
+    }
+
+    /** Sorts voters so that those that are unfit to lead come last. */
+    List<String> fitFirst(List<String> voters) {
+        return voters.stream().sorted(Comparator.comparing(unfit::contains)).toList();
     }
 
     /** Whether proposals wait in the queue. */

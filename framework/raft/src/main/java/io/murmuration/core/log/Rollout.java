@@ -182,7 +182,7 @@ final class Rollout {
             return;
         }
         heldSince = heldSince == Deadline.NEVER ? Deadline.after(now, 0) : heldSince;
-        String node = successors.get(Math.floorMod(attempts++, successors.size()));
+        String node = transfer.fitFirst(successors).get(Math.floorMod(attempts++, successors.size()));
         releases.forEach((peer, release) -> {
             if (peer.node().equals(node) && state.members().votes(peer)) {
                 state.yieldTo(release.id());

@@ -68,12 +68,21 @@ public sealed interface ElectionRpc extends Rpc {
      * @param applied the responder's last applied index
      * @param healthy whether the responder may be chosen as leader: its Log, disk and Machine make progress, and it is
      *     not shutting down
-     * @param priority the responder's preference for leadership among healthy voters ({@code murmuration.priority})
+     * @param priority the responder's preference for leadership among healthy voters ({@code murmuration.priority}), or
+     *     {@link #UNFIT}
      * @param dozes whether the responder is quiescent, and so treats messages from the leader's node as heartbeats
      */
     record HeartbeatReply(
             long term, long round, EntryId last, long applied, boolean healthy, int priority, boolean dozes)
             implements ElectionRpc {
+        /** The priority of a node that should lead only if no other can. It is sent from feature level 8. */
+        public static final int UNFIT = -1;
+
+        /** {@return whether the responder should lead only if no other voter can} */
+        public boolean isUnfit() {
+            return priority == UNFIT;
+        }
+
         /** A response from a replica that is not quiescent. */
         public HeartbeatReply(long term, long round, EntryId last, long applied, boolean healthy, int priority) {
             this(term, round, last, applied, healthy, priority, false);

@@ -41,8 +41,8 @@ public final class FeatureLevel {
     public static final int LOGGED_RESULTS = 7;
 
     /**
-     * A machine of entities refuses a caller's command whose reply is too large to send. This level is not released, so
-     * its rules may still change.
+     * A machine of entities refuses a caller's command whose reply is too large to send, and a node announces that it
+     * is unfit to lead. This level is not released, so its rules may still change.
      */
     public static final int BOUNDED_REPLIES = 8;
 

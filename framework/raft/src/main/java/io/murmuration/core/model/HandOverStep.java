@@ -46,8 +46,11 @@ public sealed interface HandOverStep {
     /** From Election: the learners that have yet to apply the log, and so could not take over from this node. */
     record Replaying(List<Peer> learners) implements HandOverStep {}
 
-    /** From Election: whether a healthy member has the log, but has long been behind in applying it. */
+    /** From Election: whether the quorum has the log, but has long been behind in applying it. */
     record Lagging(boolean any) implements HandOverStep {}
+
+    /** From Election: the voters that have announced that they are unfit to lead. */
+    record Unfit(List<String> voters) implements HandOverStep {}
 
     /** From Log: the voters that would return the leadership, because this node cannot read their results. */
     record Yielding(List<Peer> voters) implements HandOverStep {}

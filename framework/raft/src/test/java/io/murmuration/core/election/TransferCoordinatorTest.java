@@ -23,6 +23,7 @@ import io.murmuration.core.model.HandOverStep.Level;
 import io.murmuration.core.model.HandOverStep.Nobody;
 import io.murmuration.core.model.HandOverStep.Wanted;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.time.Fitness;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
@@ -385,6 +386,7 @@ final class TransferCoordinatorTest {
         assertThat(leadWithoutCommits(five)).isNotEmpty().allMatch(TELL_N2::equals);
 
         five.receivesAndSettles(N2, new Heartbeat(2, 1));
+        five.election.shareFitness(new Fitness());
         assertThat(leadWithoutCommits(five)).isEmpty();
     }
 
@@ -527,15 +529,17 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void logLearnsWhileAHealthyMemberLagsWithItsFolds() {
+    void logLearnsOfLaggingFoldsOnlyWhileNoQuorumKeepsUp() {
         Says level = new Says(N3, END, 9, true, 0);
-        beats.pass(T.multipliedBy(8), well(), level, new Says(N2, END, 2, false, 0));
-        beats.pass(T.multipliedBy(8), well(), level, new Says(N2, SHORT, 5, true, 0));
-        beats.pass(T.multipliedBy(3), well(), level, new Says(N2, END, 5, true, 0));
+        Says lagging = new Says(N2, END, 5, true, 0);
+        beats.pass(T.multipliedBy(8), well(), level, lagging);
+        beats.pass(T.multipliedBy(8), well(), new Says(N2, END, 2, false, 0));
+        beats.pass(T.multipliedBy(8), well(), new Says(N2, SHORT, 5, true, 0));
+        beats.pass(T.multipliedBy(3), well(), lagging, new Says(N3, END, 5, true, 0));
         assertThat(beats.only(Effect.HandOver.class)).isEmpty();
 
-        beats.pass(T.multipliedBy(2), well(), level, new Says(N2, END, 6, true, 0));
-        beats.pass(T.multipliedBy(2), well(), level);
+        beats.pass(T.multipliedBy(2), well(), lagging);
+        beats.pass(T.multipliedBy(2), well(), lagging, level);
         assertThat(beats.only(Effect.HandOver.class))
                 .containsExactly(says(new HandOverStep.Lagging(true)), says(new HandOverStep.Lagging(false)));
     }

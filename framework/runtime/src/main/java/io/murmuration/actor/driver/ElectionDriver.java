@@ -100,7 +100,7 @@ public final class ElectionDriver implements Effect.Port {
             core.logWorked(now);
         }
         long steps = machine.progress().steps();
-        core.machineWorked(steps != machineSteps, machine::toleratesFold, now);
+        core.machineWorked(steps != machineSteps, () -> machine.toleratesFold(core.isReplaceable(now)), now);
         machineSteps = steps;
         if (now - foldCheckedAt >= timeout / 2) {
             foldCheckedAt = now;

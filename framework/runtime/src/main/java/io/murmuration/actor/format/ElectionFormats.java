@@ -109,7 +109,13 @@ final class ElectionFormats {
 
     private static HeartbeatReply heartbeatReply(BinaryInput in) {
         return new HeartbeatReply(
-                in.number(), in.number(), ModelFormat.entryId(in), in.number(), in.flag(), in.octet(), in.flag());
+                in.number(),
+                in.number(),
+                ModelFormat.entryId(in),
+                in.number(),
+                in.flag(),
+                (byte) in.octet(),
+                in.flag());
     }
 
     private static void write(BinaryOutput out, CampaignNow message) {

@@ -8,7 +8,7 @@ import io.murmuration.actor.driver.ElectionDriver;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.election.Election;
 import io.murmuration.core.election.ElectionSettings;
-import io.murmuration.core.model.time.CatchUps;
+import io.murmuration.core.model.time.LinkWindows;
 import io.murmuration.core.model.time.LostTime;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +50,7 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
                     System::nanoTime,
                     new SplittableRandom(),
                     () -> suspension.covers(context.group()),
-                    NodeLinkWindows.of(actor.getSystem()).catchUps(),
+                    NodeLinkWindows.of(actor.getSystem()),
                     StarvationMonitor.of(actor.getSystem()));
         });
     }
@@ -61,11 +61,11 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
             LongSupplier clock,
             RandomGenerator random,
             BooleanSupplier drained,
-            CatchUps catchUps,
+            LinkWindows shared,
             @Nullable StarvationMonitor monitor) {
         return Behaviors.receive((actor, message) -> message instanceof ReplicaRefs refs
                 ? Behaviors.withTimers(timers -> new ElectionActor(context.routes(), actor, timers)
-                        .start(context, refs, clock, random, drained, catchUps, monitor))
+                        .start(context, refs, clock, random, drained, shared, monitor))
                 : Behaviors.same());
     }
 
@@ -75,14 +75,15 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
             LongSupplier clock,
             RandomGenerator random,
             BooleanSupplier drained,
-            CatchUps catchUps,
+            LinkWindows shared,
             @Nullable StarvationMonitor monitor) {
         GroupSettings group = context.settings();
         ElectionSettings settings = new ElectionSettings(
                 group.electionTimeout(), group.priority(), group.leaseDriftPercent(), routes.watchesNodes());
         Election core =
                 new Election(context.self(), settings, context.recovered().ballot(), random);
-        core.shareCatchUps(catchUps);
+        core.shareCatchUps(shared.catchUps());
+        core.shareFitness(shared.fitness());
         ActorHost host = new ActorHost(
                 context,
                 refs,

@@ -536,7 +536,15 @@ public final class Explainer {
                                 + FeedExplainer.size(replies.feed())
                                 + memory().summary()
                                 + activation(log.leading())
-                                + hold(log.leading()));
+                                + hold(log.leading())
+                                + unfit(election));
+    }
+
+    /** This is no finding, because it outlasts its cause and the group does not depend on it. */
+    private String unfit(@Nullable View election) {
+        return election == null || election.whyUnfit() == null
+                ? ""
+                : " " + replies.node() + " is unfit to lead, because " + election.whyUnfit() + ".";
     }
 
     /** A shorter wait is ordinary batching. */

@@ -28,7 +28,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.StoreRecord;
-import io.murmuration.core.model.time.CatchUps;
+import io.murmuration.core.model.time.LinkWindows;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +121,12 @@ final class ElectionActorTest {
         Duration timeout = Duration.ofSeconds(10);
         AtomicLong clock = new AtomicLong(1_000_000_000L);
         ActorRef<ElectionMessage> election = kit.spawn(ElectionActor.create(
-                context(timeout, Ballot.NONE), clock::get, new SplittableRandom(1), () -> false, new CatchUps(), null));
+                context(timeout, Ballot.NONE),
+                clock::get,
+                new SplittableRandom(1),
+                () -> false,
+                new LinkWindows(),
+                null));
         election.tell(neighbours(election));
         fence(election, 0, EntryId.NONE);
         assertThat(status(election).role()).isEqualTo(Role.FOLLOWER); // so it has read the fence at the old time
@@ -169,7 +174,12 @@ final class ElectionActorTest {
         Duration timeout = Duration.ofMillis(50);
         AtomicLong clock = new AtomicLong(1_000_000_000L);
         ActorRef<ElectionMessage> election = kit.spawn(ElectionActor.create(
-                context(timeout, Ballot.NONE), clock::get, new SplittableRandom(1), () -> false, new CatchUps(), null));
+                context(timeout, Ballot.NONE),
+                clock::get,
+                new SplittableRandom(1),
+                () -> false,
+                new LinkWindows(),
+                null));
         election.tell(neighbours(election));
         fence(election, 0, EntryId.NONE);
         assertThat(status(election).role()).isEqualTo(Role.FOLLOWER);
@@ -228,7 +238,7 @@ final class ElectionActorTest {
                 clock::get,
                 new SplittableRandom(1),
                 () -> false,
-                new CatchUps(),
+                new LinkWindows(),
                 null));
         actor.run(neighbours(actor.getRef()));
         actor.run(new ElectionMessage.Fenced(0, 1, EntryId.NONE, THREE, true));
@@ -256,7 +266,7 @@ final class ElectionActorTest {
                 clock::get,
                 new SplittableRandom(1),
                 () -> false,
-                new CatchUps(),
+                new LinkWindows(),
                 null));
         actor.run(neighbours(actor.getRef()));
         actor.run(new ElectionMessage.Fenced(2, 1, EntryId.NONE, THREE, true));

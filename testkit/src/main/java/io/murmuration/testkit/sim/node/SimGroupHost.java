@@ -52,6 +52,11 @@ public final class SimGroupHost implements GroupHost {
         host.holds().set(group, held);
     }
 
+    @Override
+    public boolean isFitToLead() {
+        return host.linkWindows().fitness().isFit(host.nodes().get(0).nanos());
+    }
+
     private SimNode node(String group) {
         return host.nodes().stream()
                 .filter(node -> node.group().name().equals(group))

@@ -108,6 +108,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         this.election = new Election(
                 replica.self(), environment.election(node, group.electionTimeout()), journal.ballot(), random);
         election.shareCatchUps(node.host().linkWindows().catchUps());
+        election.shareFitness(node.host().linkWindows().fitness());
         this.electionDriver = new ElectionDriver(
                 replica,
                 election,

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The {@link LinkWindow}s, {@link LargeEntryLine}s and {@link CatchUps} that the groups of one node share. It belongs
- * to flow control, but released signatures name it in this package. Thread-safe.
+ * The {@link LinkWindow}s, {@link LargeEntryLine}s, {@link CatchUps} and {@link Fitness} that the groups of one node
+ * share. It belongs to flow control, but released signatures name it in this package. Thread-safe.
  */
 public final class LinkWindows {
     private final Map<String, LinkWindow> entries = new HashMap<>();
@@ -15,6 +15,7 @@ public final class LinkWindows {
     private final Map<String, LargeEntryLine> largeEntries = new HashMap<>();
     private final LargeEntryLine applying = new LargeEntryLine();
     private final CatchUps catchUps = new CatchUps();
+    private final Fitness fitness = new Fitness();
     private final int pieceBytesMax;
 
     /** Only the size of a message limits a piece. */
@@ -44,6 +45,10 @@ public final class LinkWindows {
 
     public CatchUps catchUps() {
         return catchUps;
+    }
+
+    public Fitness fitness() {
+        return fitness;
     }
 
     /** The window of the entries that this node sends to another. */

@@ -1,0 +1,281 @@
+package io.murmuration.core.election;
+
+import static io.murmuration.core.election.Rig.N2;
+import static io.murmuration.core.election.Rig.N3;
+import static io.murmuration.core.election.Rig.T;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.election.Beats.Says;
+import io.murmuration.core.model.ElectionRpc.Heartbeat;
+import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
+import io.murmuration.core.model.ElectionRpc.VoteReply;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.HandOverStep;
+import io.murmuration.core.model.HandOverStep.Chosen;
+import io.murmuration.core.model.HandOverStep.Wanted;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.Fitness;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Tests what makes a node unfit to lead, and how each kind of transfer treats such a node. */
+final class FitToLeadTest {
+    private static final Members THREE = Rig.THREE.withFeatureLevel(FeatureLevel.BOUNDED_REPLIES);
+    private static final EntryId END = new EntryId(9, 1);
+    private static final Says N2_UNFIT = new Says(N2, END, 9, true, HeartbeatReply.UNFIT);
+    private static final Says N3_UNFIT = new Says(N3, END, 9, true, HeartbeatReply.UNFIT);
+    private static final Says N3_FIT = new Says(N3, END, 9, true, 0);
+
+    private final Fitness node = new Fitness();
+    private final Rig leader = onNode(Rig.leading(THREE));
+    private final Beats beats = new Beats(leader);
+
+    @Test
+    void aStallMakesTheNodeUnfitInItsOtherGroupsForALimitedTime() {
+        Rig other = preferredFollower(THREE);
+        assertThat(announcedBy(other)).isEqualTo(5);
+
+        beats.pass(T.multipliedBy(5), applied(6), N3_FIT);
+
+        assertThat(announcedBy(other)).isEqualTo(HeartbeatReply.UNFIT);
+        assertThat(other.election.view(other.now).whyUnfit()).startsWith("a fold or query stalled while it led");
+        leader.passes(T.multipliedBy(Fitness.UNFIT_TIMEOUTS));
+        assertThat(announcedBy(other)).isEqualTo(5);
+    }
+
+    @Test
+    void aStalledDiskMakesTheNodeUnfit() {
+        Consumer<Election> writing = election -> {
+            election.logPulse(END, 9, true, 5, leader.now);
+            election.machinePulse(9, leader.now);
+        };
+        beats.pass(T.multipliedBy(5), writing, N2_UNFIT, N3_FIT);
+
+        assertThat(node.problem(leader.now)).startsWith("its disk stalled");
+        assertThat(beats.only(Effect.Warn.class).get(0).what()).endsWith("to n3.");
+    }
+
+    @Test
+    void theWaitBeginsOnlyWhenTheStallHasEnded() {
+        beats.pass(T.multipliedBy(5), applied(6), N3_FIT);
+
+        for (int round = 1; round < 4 * Fitness.UNFIT_TIMEOUTS; round++) {
+            leader.passes(T.dividedBy(2));
+            leader.receivesAndSettles(N3, new Heartbeat(2, round));
+        }
+
+        assertThat(node.isFit(leader.now)).isFalse();
+    }
+
+    @Test
+    void eachFailedTrialDoublesTheWaitUpToALimit() {
+        List<Long> waits = new ArrayList<>();
+        long now = 0;
+        for (int trial = 0; trial < 7; trial++) {
+            now += trial == 6 ? 10_000 : 0;
+            long from = now;
+            node.stalled("group", "", 1, now);
+            while (!node.isFit(now)) {
+                now++;
+            }
+            waits.add(now - from);
+        }
+
+        assertThat(waits).containsExactly(60L, 120L, 240L, 480L, 960L, 960L, 60L);
+    }
+
+    @Test
+    void whileEarlierReleasesMayLeadAnUnfitNodeOnlyWithdrawsItsPriority() {
+        stallIn("another group");
+
+        assertThat(announcedBy(preferredFollower(Rig.THREE))).isZero();
+    }
+
+    @Test
+    void drainedAndStarvedNodesAreUnfit() {
+        Rig drained = preferredFollower(THREE);
+        Rig starved = preferredFollower(THREE);
+        drained.election.suspendPriority(true);
+        starved.election.extendTimeouts(3 * T.toNanos());
+
+        assertThat(List.of(announcedBy(drained), announcedBy(starved))).containsOnly(HeartbeatReply.UNFIT);
+    }
+
+    @Test
+    void aStalledLeaderPrefersAFitVoter() {
+        beats.pass(T.multipliedBy(5), applied(6), N2_UNFIT, new Says(N3, END, 8, true, 0));
+
+        assertThat(chosen()).containsExactly(N3);
+        assertThat(leader.election.isReplaceable(leader.now)).isTrue();
+    }
+
+    @Test
+    void anUnfitVoterTakesOverFromAStalledLeaderIfNoOtherCan() {
+        beats.pass(T.multipliedBy(5), applied(6), N2_UNFIT);
+
+        assertThat(chosen()).containsExactly(N2);
+        assertThat(leader.election.isReplaceable(leader.now)).isFalse();
+    }
+
+    @Test
+    void aShutdownPrefersAFitVoterButFindsAnUnfitOne() {
+        beats.pass(T, applied(9), N2_UNFIT, N3_FIT);
+        assertThat(leader.election.retire(leader.now)).containsExactly(new Effect.HandOver(1, new Chosen(N3)));
+
+        beats.pass(T.multipliedBy(2), applied(9), N2_UNFIT, N3_UNFIT);
+        leader.election.handOver(1, new HandOverStep.GivenUp(), leader.now);
+        beats.pass(T, applied(9), N2_UNFIT, N3_UNFIT);
+        assertThat(chosen()).containsExactly(N2);
+    }
+
+    @Test
+    void anOperatorMayTransferToAnUnfitVoter() {
+        beats.pass(T, applied(9), N2_UNFIT, N3_FIT);
+
+        assertThat(transferTo("n2")).isEqualTo(new Chosen(N2));
+        assertThat(beats.only(Effect.HandOver.class))
+                .containsExactly(new Effect.HandOver(1, new HandOverStep.Unfit(List.of("n2"))));
+    }
+
+    @Test
+    void aDrainPassesOverAnUnfitVoterOnlyWhileAnotherIsFit() {
+        leader.election.suspendPriority(true);
+        beats.pass(T, applied(9), N2_UNFIT, N3_FIT);
+        assertThat(transferTo("n2")).isInstanceOf(HandOverStep.Nobody.class);
+
+        beats.pass(T, applied(9), N2_UNFIT, N3_UNFIT);
+        assertThat(transferTo("n2")).isEqualTo(new Chosen(N2));
+    }
+
+    @Test
+    void aHealthyLeaderGivesWayOnlyOnceTwoOtherGroupsOfItsNodeHaveStalled() {
+        stallIn("one");
+        beats.pass(T.multipliedBy(3), applied(9), N3_FIT);
+        stallIn("one");
+        beats.pass(T.multipliedBy(3), applied(9), N3_FIT);
+        assertThat(chosen()).isEmpty();
+
+        beats.pass(T, applied(9), N2_UNFIT, N3_UNFIT);
+        stallIn("two");
+        beats.pass(T.multipliedBy(3), applied(9), N2_UNFIT, N3_UNFIT);
+        assertThat(chosen()).isEmpty();
+
+        beats.pass(T, applied(9), N2_UNFIT, N3_FIT);
+        assertThat(chosen()).containsExactly(N3);
+    }
+
+    @Test
+    void aNodeThatWasUnfitBeforeItsElectionKeepsTheLeadership() {
+        node.stalled("one", "", T.toNanos(), leader.now - 2);
+        node.stalled("two", "", T.toNanos(), leader.now - 1);
+
+        beats.pass(T.multipliedBy(20), applied(9), N3_FIT);
+
+        assertThat(chosen()).isEmpty();
+    }
+
+    @Test
+    void aLeaderGivesWayAfterThreeSlowFoldsInARow() {
+        slowFolds(2, N3_FIT);
+        beats.pass(T.multipliedBy(3), applied(9), N3_FIT);
+        slowFolds(2, N3_FIT);
+        assertThat(chosen()).isEmpty();
+
+        slowFolds(2, N3_FIT);
+        assertThat(chosen()).containsExactly(N3);
+        assertThat(node.isFit(leader.now)).isFalse();
+    }
+
+    @Test
+    void aSlowLeaderStaysWhileNoVoterIsFit() {
+        slowFolds(20, N3_UNFIT);
+
+        assertThat(chosen()).isEmpty();
+    }
+
+    @Test
+    void anUnfitNodeCampaignsAfterTheFitOnes() {
+        stallIn("another group");
+        Rig timedOut = preferredFollower(THREE);
+        Rig hinted = preferredFollower(THREE);
+
+        timedOut.settle(timedOut.runsFor(T.multipliedBy(2).minusNanos(1)));
+        hinted.settle(hinted.election.gone("n2", hinted.now));
+        assertThat(List.of(timedOut.role(), hinted.role())).containsOnly(Role.FOLLOWER);
+
+        timedOut.settle(timedOut.runsFor(T));
+        hinted.settle(hinted.runsFor(T.dividedBy(2)));
+        assertThat(List.of(timedOut.role(), hinted.role())).containsOnly(Role.PRE_CANDIDATE);
+    }
+
+    /** The target may be of an earlier release, which forgets that it has stalled. */
+    @Test
+    void aPreferredVoterThatKeepsReturningTheLeadershipGetsItEverMoreRarely() {
+        Says preferred = new Says(N3, END, 9, true, 7);
+        for (int timeouts = 0; timeouts < 100; timeouts++) {
+            int before = chosen().size();
+            beats.pass(T, applied(9), preferred);
+            if (chosen().size() > before) {
+                leader.receivesAndSettles(N3, new Heartbeat(leader.term() + 1, 1));
+                leader.standsUntilCandidate();
+                leader.receives(N2, new VoteReply(leader.term(), true));
+            }
+        }
+
+        assertThat(chosen()).hasSize(4);
+    }
+
+    /** Each fold takes 2 T, after which the Machine answers its probe. */
+    private void slowFolds(int count, Says voter) {
+        for (int fold = 0; fold < count; fold++) {
+            beats.pass(T.multipliedBy(2), election -> election.logPulse(END, 9, false, 9, leader.now), voter);
+            leader.election.machinePulse(9, leader.now);
+        }
+    }
+
+    private void stallIn(String group) {
+        node.stalled(group, "its disk stalled", T.toNanos(), leader.now);
+    }
+
+    private Rig onNode(Rig rig) {
+        rig.election.shareFitness(node);
+        return rig;
+    }
+
+    private Rig preferredFollower(Members members) {
+        return onNode(Rig.following(members, 1, END, new ElectionSettings(T, 5, OptionalInt.empty())));
+    }
+
+    private int announcedBy(Rig follower) {
+        follower.now = Math.max(follower.now, leader.now);
+        return ((HeartbeatReply)
+                        Rig.said(follower.receives(N2, new Heartbeat(1, 2))).get(0))
+                .priority();
+    }
+
+    private Consumer<Election> applied(long index) {
+        return election -> {
+            election.logPulse(END, 9, false, 9, leader.now);
+            election.machinePulse(index, leader.now);
+        };
+    }
+
+    private HandOverStep transferTo(@Nullable String to) {
+        return Rig.one(Effect.HandOver.class, leader.election.handOver(1, new Wanted(to), leader.now))
+                .step();
+    }
+
+    private List<Peer> chosen() {
+        return beats.only(Effect.HandOver.class).stream()
+                .map(Effect.HandOver::step)
+                .filter(Chosen.class::isInstance)
+                .map(step -> ((Chosen) step).to())
+                .toList();
+    }
+}
