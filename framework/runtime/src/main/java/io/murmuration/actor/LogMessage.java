@@ -147,8 +147,8 @@ public sealed interface LogMessage
     /** From Machine: send {@link MachineMessage.Leads} now and at every change. */
     record FollowLeadership() implements Local {}
 
-    /** From Machine: it is short of memory, and must be able to refuse commands from now on. */
-    record RequireDryRuns() implements Local {}
+    /** From Machine: whether it is short of memory, and must therefore be able to refuse commands. */
+    record RequireDryRuns(boolean required) implements Local {}
 
     /** From Machine: the estimated sizes of its state now and at its newest snapshot, each 0 if it is unknown. */
     record StateMeasured(long bytes, long savedBytes) implements Local {

@@ -101,6 +101,9 @@ public sealed interface MachineMessage
     /** From Log: fold entries on a copy of the state. Answered with {@link LogMessage.DryRunEnded}. */
     record RunDry(DryRun request) implements ForLeader {}
 
+    /** From Log: the following entries have had no dry run, and no result is awaited. */
+    record EndDryRuns() implements ForLeader {}
+
     /** From a background thread: the state has been copied for dry runs. */
     record Copied(DryRunCopy copy) implements ForLeader {}
 

@@ -26,6 +26,16 @@ final class MemoryMutants {
                 Mutant.of("budget stops a small replica", SOURCE, "one large group stops its neighbours")
                         .patch(MEMORY, "&& data.bytes() >= pool.share()", "")
                         .caughtByUnitTest(SCARCE + "aReplicaExceedsTheBudgetUntilTheHeapIsFullAndThenStopsAlone"),
+                Mutant.of("dry runs outlast a shortage of memory", SOURCE, "a plain state stays slow until a restart")
+                        .patch(MEMORY, "required != shortOfMemory", "required && !shortOfMemory")
+                        .caughtByUnitTest(SCARCE + "aMachineWithoutDryRunsHasThemOnlyWhileTheDataIsAtItsLimit"),
+                Mutant.of("dry runs outlast a shortage of disk", SOURCE, "a plain state stays slow until a restart")
+                        .patch(
+                                "core/log/PendingDryRun.java",
+                                "if (begun) {",
+                                "if (begun) { state.requireDryRuns(true);")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.random.FullVolumeTest"
+                                + "#theDryRunsOfAPlainStateEndWithEachShortage"),
                 Mutant.of("budget ignores a result's actions", SOURCE, "folds that emit much exhaust the heap")
                         .patch("core/apply/leader/SpeculativeState.java", "copy.evaluator().meterWith(meter);", "")
                         .caughtByUnitTest(TESTS + "LargeActionsTest#aTimerWaitsForRoom"),

@@ -84,18 +84,18 @@ final class BatchGate {
         if (entries == 0) {
             return backlog(foldable == 0 ? HoldReason.FOLDS : HoldReason.COMMITS, now);
         }
+        DiskShortage shortage = disks.shortage(now);
+        boolean dryRuns = state.dryRuns() || shortage.limitsGrowth();
         // With dry runs, the leader has more work than its followers anyway.
-        if (!state.dryRuns() && pacer.holdsBack(now)) {
+        if (!dryRuns && pacer.holdsBack(now)) {
             return backlog(HoldReason.LAGGING_MEMBER, now);
         }
         folds.began(last + 1, now);
-        DiskShortage shortage = disks.shortage(now);
-        if (shortage.limitsGrowth()) {
-            state.requireDryRuns();
+        if (dryRuns && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE) {
+            return nextDryRun(entries, shortage, now);
         }
-        return state.dryRuns() && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE
-                ? nextDryRun(entries, shortage, now)
-                : new Permit(entries, Leader.BATCH_BYTES, null);
+        holders.dryRun().end(state);
+        return new Permit(entries, Leader.BATCH_BYTES, null);
     }
 
     private @Nullable Permit nextDryRun(int entries, DiskShortage shortage, long now) {

@@ -413,6 +413,14 @@ public sealed interface Effect {
         }
     }
 
+    /** Tells the Machine that the shortage has ended for which it has made dry runs. */
+    record EndDryRuns() implements Effect {
+        @Override
+        public void to(Port port) {
+            port.endDryRuns(this);
+        }
+    }
+
     /**
      * Returns entries that the Machine has requested.
      *

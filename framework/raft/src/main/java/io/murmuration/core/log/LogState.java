@@ -419,8 +419,8 @@ final class LogState {
         return members.inForce().votes(self) || decidedMembers().votes(self);
     }
 
-    void requireDryRuns() {
-        dryRunsRequired = true;
+    void requireDryRuns(boolean required) {
+        dryRunsRequired = required;
     }
 
     void measureFolds() {

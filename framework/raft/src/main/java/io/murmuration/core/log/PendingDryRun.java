@@ -20,6 +20,10 @@ final class PendingDryRun {
     private int requested;
     private boolean waiting;
     private boolean continues;
+
+    /** Whether the Machine may hold a copy of the state. */
+    private boolean begun;
+
     private long overdueAt = Deadline.NEVER;
 
     /** Whether a deadline was set since the last result. Only one is, so that a slow dry run still ends. */
@@ -38,6 +42,7 @@ final class PendingDryRun {
     }
 
     DryRun request(List<Entry> entries, VoterTypes voters) {
+        begun = true;
         waiting = true;
         requested = entries.size();
         return new DryRun(++number, entries, continues, true, voters);
@@ -100,6 +105,17 @@ final class PendingDryRun {
     void discard() {
         waiting = false;
         continues = false;
+    }
+
+    /** The next batch needs no dry run, so none is awaited, and the Machine can drop its copy of the state. */
+    void end(LogState state) {
+        if (begun) {
+            begun = false;
+            timed = false;
+            overdueAt = Deadline.NEVER;
+            discard();
+            state.emit(new Effect.EndDryRuns());
+        }
     }
 
     /** Replaces the entries that the result evaluates, aborts or holds. */

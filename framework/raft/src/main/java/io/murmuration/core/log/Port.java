@@ -74,6 +74,9 @@ public interface Port {
     /** Asks the Machine for a dry run. */
     default void runDry(Effect.RunDry effect) {}
 
+    /** Tells the Machine to drop what it holds for dry runs. */
+    default void endDryRuns(Effect.EndDryRuns effect) {}
+
     /** Returns refused entries to the Machine. */
     default void notAppended(Effect.NotAppended effect) {}
 

@@ -631,9 +631,20 @@ public final class ReplicatedLog {
         return state.tail().id(index);
     }
 
-    /** Makes a leader fold commands in a dry run, even if its machine needs none. */
+    /** Sets whether a leader folds commands in a dry run, even if its machine needs none. */
+    public void requireDryRuns(boolean required) {
+        state.requireDryRuns(required);
+    }
+
+    /**
+     * Makes a leader fold commands in a dry run, even if its machine needs none.
+     *
+     * @deprecated use {@link #requireDryRuns(boolean)}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // Its annotation is not on the class path.
     public void requireDryRuns() {
-        state.requireDryRuns();
+        requireDryRuns(true);
     }
 
     /** {@return access to the configuration and membership changes} */

@@ -28,9 +28,9 @@ class PendingDryRunTest {
     private static final Moment AT = new Moment(0, 1_000);
     private static final Reply.Aborted THREW = new Reply.Aborted(Reply.Aborted.Cause.FOLD_THREW, "threw");
 
-    private final ReplicatedLog log = leader();
+    private final ReplicatedLog log = leader(true);
 
-    private static ReplicatedLog leader() {
+    private static ReplicatedLog leader(boolean dryRuns) {
         Members members = members("f", "l", "x").withFeatureLevel(FeatureLevel.MANAGED_STATE);
         Capabilities capabilities = new Capabilities(
                 FeatureLevel.MANAGED_STATE,
@@ -38,7 +38,7 @@ class PendingDryRunTest {
                 command -> FeatureLevel.BASE,
                 command -> Set.of(),
                 Map.of(),
-                true);
+                dryRuns);
         ReplicatedLog log = new ReplicatedLog(
                 peer("l"),
                 new LogSettings(
@@ -155,6 +155,22 @@ class PendingDryRunTest {
         assertThat(one(log.flush(0), Effect.RunDry.class).request().entries())
                 .extracting(Entry::payload)
                 .containsExactly(new Payload.Tick());
+    }
+
+    @Test
+    void theEndOfAShortageAbandonsTheDryRunInFlight() {
+        ReplicatedLog plain = leader(false);
+        plain.requireDryRuns(true);
+        plain.propose(Logs.GATEWAY, propose(1, 8, 1), AT);
+        DryRun request = one(plain.flush(0), Effect.RunDry.class).request();
+
+        plain.requireDryRuns(false);
+        assertThat(plain.flush(0)).containsOnlyOnce(new Effect.EndDryRuns());
+        plain.dryRunEnded(request.result(1, Map.of()), 0);
+        plain.wake(4 * Logs.T.toNanos());
+
+        assertThat(plain.last().index()).isEqualTo(2);
+        assertThat(plain.entry(2)).isEqualTo(request.entries().get(0));
     }
 
     @Test

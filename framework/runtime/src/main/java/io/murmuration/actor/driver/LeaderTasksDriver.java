@@ -73,6 +73,8 @@ final class LeaderTasksDriver implements LeaderPort {
     List<Effect> receive(MachineMessage.ForLeader message) {
         if (message instanceof MachineMessage.RunDry m) {
             tasks.dryRun(m.request());
+        } else if (message instanceof MachineMessage.EndDryRuns) {
+            tasks.endDryRuns();
         } else if (message instanceof MachineMessage.Delivered m) {
             tasks.delivered(m.attempt(), m.result(), m.receiver());
         } else if (message instanceof MachineMessage.Wake) {

@@ -232,8 +232,8 @@ public final class LogDriver {
             return core.compared(m.number(), m.result().hashes(), m.result().unanswered(), now);
         } else if (message instanceof LogMessage.ForeignNode m) {
             core.members().foreignNode(m.node(), m.group());
-        } else if (message instanceof LogMessage.RequireDryRuns) {
-            core.requireDryRuns();
+        } else if (message instanceof LogMessage.RequireDryRuns m) {
+            core.requireDryRuns(m.required());
         } else if (message instanceof LogMessage.StateMeasured m) {
             measured = m;
         } else if (message instanceof LogMessage.Notices m) {

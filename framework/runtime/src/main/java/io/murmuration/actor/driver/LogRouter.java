@@ -164,6 +164,11 @@ final class LogRouter implements Port {
     }
 
     @Override
+    public void endDryRuns(Effect.EndDryRuns effect) {
+        host.toMachine(new MachineMessage.EndDryRuns());
+    }
+
+    @Override
     public void notAppended(Effect.NotAppended effect) {
         host.toMachine(new MachineMessage.NotAppended(effect.term(), effect.payloads(), effect.why()));
     }

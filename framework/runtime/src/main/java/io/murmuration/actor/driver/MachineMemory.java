@@ -48,7 +48,8 @@ final class MachineMemory implements HeapQuota {
     private final MemoryPool pool;
     private final MemoryPool.Account data;
     private final ResultClaims results;
-    private boolean dryRuns;
+    private final boolean alwaysDryRuns;
+    private boolean shortOfMemory;
     private long measuredBytes;
 
     MachineMemory(Machine<?> core, EvictionShares budget, ReplicaHost host, Runnable wake) {
@@ -62,7 +63,7 @@ final class MachineMemory implements HeapQuota {
         this.pool = node.pool(MemoryUse.DATA);
         this.data = pool.open();
         this.results = new ResultClaims(node);
-        this.dryRuns = options.needsDryRun();
+        this.alwaysDryRuns = options.needsDryRun();
         this.measuredBytes = HeapData.of(core.appliedState());
     }
 
@@ -111,18 +112,24 @@ final class MachineMemory implements HeapQuota {
         long applied = HeapData.of(core.appliedState());
         data.set(Math.max(applied, HeapData.of(latest)) + core.sessions().overheadBytes());
         if (!pool.isFull() || isSmall(applied)) {
+            // Dry runs end somewhat below the limit, because each beginning copies the state.
+            requireDryRuns(shortOfMemory && pool.held() > pool.limit() - pool.limit() / MEASUREMENTS);
             return;
         }
-        if (!dryRuns) {
-            dryRuns = true;
-            host.toLog(new LogMessage.RequireDryRuns());
-        }
+        requireDryRuns(true);
         // A follower cannot refuse what a leader with a larger heap has accepted.
         if (applied > measuredBytes + pool.share() / MEASUREMENTS && data.bytes() >= pool.share()) {
             measuredBytes = applied;
             if (!node.heap().fits(0, SPARE_PERCENT)) {
                 throw TableFailed.heapFull();
             }
+        }
+    }
+
+    private void requireDryRuns(boolean required) {
+        if (required != shortOfMemory && !alwaysDryRuns) {
+            shortOfMemory = required;
+            host.toLog(new LogMessage.RequireDryRuns(required));
         }
     }
 

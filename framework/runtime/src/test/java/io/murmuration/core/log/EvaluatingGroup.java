@@ -93,7 +93,7 @@ final class EvaluatingGroup {
             applied.clear();
             log = new ReplicatedLog(Logs.peer(name), new LogSettings(Logs.T, HEAP_BYTES, 0), replay.result());
             log.shareLinks(links);
-            log.requireDryRuns();
+            log.requireDryRuns(true);
             perform(log.machineReady(0));
             perform(log.fence(term, 1, now));
         }

@@ -30,6 +30,7 @@ import org.slf4j.helpers.NOPLogger;
 final class LoneMachine implements ReplicaHost {
     final ArrayDeque<SnapshotsMessage> toSnapshots = new ArrayDeque<>();
 
+    final ArrayDeque<LogMessage> toLog = new ArrayDeque<>();
     private final MachineDriver driver;
     private final ArrayDeque<MachineMessage> mailbox = new ArrayDeque<>();
     private long now;
@@ -98,7 +99,9 @@ final class LoneMachine implements ReplicaHost {
     public void toStore(StoreMessage message) {}
 
     @Override
-    public void toLog(LogMessage message) {}
+    public void toLog(LogMessage message) {
+        toLog.add(message);
+    }
 
     @Override
     public void toElection(ElectionMessage message) {}

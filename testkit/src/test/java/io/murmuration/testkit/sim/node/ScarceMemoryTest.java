@@ -3,10 +3,13 @@ package io.murmuration.testkit.sim.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.actor.driver.SnapshotsDriver;
+import io.murmuration.actor.memory.MemoryPool;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.core.apply.Blueprint;
@@ -17,6 +20,7 @@ import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.apply.Sessions;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
@@ -39,6 +43,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,6 +65,11 @@ final class ScarceMemoryTest {
                     (text, put, meta) -> Applied.of(text + "x".repeat(put.length()), "y".repeat(put.replyLength())))
             .build();
     private static final Codec CODEC = ProductionCodec.of(FOLDS);
+
+    private static final StateMachine<String> TIMERS = StateMachine.startingFrom("")
+            .on(Put.class, (text, put, meta) -> Applied.of(text, "").schedule("timer", Duration.ofDays(1), put))
+            .covering(Put.class);
+    private static final Codec TIMERS_CODEC = ProductionCodec.of(TIMERS);
 
     private boolean heapHasRoom = true;
     private final NodeMemory memory =
@@ -131,6 +141,44 @@ final class ScarceMemoryTest {
         assertThatThrownBy(() -> large.commit(put(22, 22, LARGE, 0)))
                 .isInstanceOf(TableFailed.class)
                 .hasMessageContaining("does not fit in the heap");
+    }
+
+    @Test
+    void aMachineWithoutDryRunsHasThemOnlyWhileTheDataIsAtItsLimit() {
+        LoneMachine replica = new LoneMachine(machine(TIMERS, TIMERS_CODEC, FeatureLevel.LATEST), memory);
+        replica.commit(schedule(1));
+        MemoryPool data = memory.pool(MemoryUse.DATA);
+        MemoryPool.Account neighbour = data.open();
+        long free = data.limit() - data.held();
+
+        List<Boolean> required = new ArrayList<>();
+        for (long held : List.of(free + 1, free - 1, free / 2, free + 1)) {
+            neighbour.set(held);
+            replica.toMachine(new MachineMessage.HealthProbe());
+            replica.runUntil(Duration.ZERO);
+            required.add(replica.toLog.stream()
+                    .flatMap(each -> each instanceof LogMessage.RequireDryRuns m ? Stream.of(m.required()) : null)
+                    .reduce(false, (earlier, later) -> later));
+        }
+
+        assertThat(required).containsExactly(true, true, false, true);
+    }
+
+    @Test
+    void theEndOfDryRunsFreesTheirCopy() {
+        LoneMachine replica = new LoneMachine(machine(TIMERS, TIMERS_CODEC, FeatureLevel.LATEST), memory);
+        replica.dryRun(schedule(1));
+        assertThat(memory.pool(MemoryUse.DATA).held()).isGreaterThan(LARGE);
+
+        replica.toMachine(new MachineMessage.EndDryRuns());
+        replica.runUntil(Duration.ZERO);
+
+        assertThat(memory.pool(MemoryUse.DATA).held()).isLessThan(LARGE);
+    }
+
+    private static Entry schedule(long index) {
+        Encoded command = TIMERS_CODEC.encode(new Put("k".repeat(LARGE), 0, 0));
+        return new Entry(new EntryId(index, 1), 0, new Payload.Proposed(1, index, 1, command));
     }
 
     @ParameterizedTest

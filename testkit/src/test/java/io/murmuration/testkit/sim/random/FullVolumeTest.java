@@ -50,8 +50,9 @@ final class FullVolumeTest {
             .build();
 
     /** Its folds add far more than their commands hold. */
-    private static final StateMachine<Map<String, String>> PLAIN = StateMachine.startingFrom(Map.<String, String>of())
+    private final StateMachine<Map<String, String>> plain = StateMachine.startingFrom(Map.<String, String>of())
             .on(Put.class, (docs, put, meta) -> {
+                this.folds++;
                 Map<String, String> next = new HashMap<>(docs);
                 next.compute(put.key(), (key, old) -> put.bytes() == 0 ? null : "x".repeat(put.bytes()));
                 return Applied.of(Map.copyOf(next));
@@ -65,6 +66,7 @@ final class FullVolumeTest {
     private Put next;
     private boolean inHeap;
     private int keys;
+    private int folds;
     private long seed;
     private long leastFree = Long.MAX_VALUE;
 
@@ -195,7 +197,7 @@ final class FullVolumeTest {
 
     @Test
     void aPlainStateWithoutASnapshotMayOnlyShrinkOnAFullVolume() {
-        start(RARE_SNAPSHOTS, PLAIN, 0);
+        start(RARE_SNAPSHOTS, plain, 0);
         while (stored.size() < 5) {
             assertThat(add()).isTrue();
         }
@@ -205,8 +207,34 @@ final class FullVolumeTest {
     }
 
     @Test
+    void theDryRunsOfAPlainStateEndWithEachShortage() {
+        start(RARE_SNAPSHOTS, plain, 0);
+        while (stored.size() < 10) {
+            assertThat(add()).isTrue();
+        }
+        int usual = foldsOfOneCommand();
+
+        for (int shortage = 0; shortage < 2; shortage++) {
+            leaveOnAll(VOLUME_BYTES / 20);
+            assertThat(add()).isFalse();
+            assertThat(foldsOfOneCommand()).isGreaterThan(usual);
+
+            leaveOnAll(VOLUME_BYTES);
+            assertThat(foldsOfOneCommand()).isEqualTo(usual);
+        }
+    }
+
+    private int foldsOfOneCommand() {
+        pass(T);
+        folds = 0;
+        delete(1);
+        pass(T);
+        return folds;
+    }
+
+    @Test
     void aPlainStateThatOutgrowsItsLogCountsTowardTheReserve() {
-        start(RARE_SNAPSHOTS, PLAIN, 0);
+        start(RARE_SNAPSHOTS, plain, 0);
         assertThat(ask(new Put("large", VOLUME_BYTES / 2))).isTrue();
         pass(2 * T);
         assertThat(group.nodes())

@@ -199,6 +199,11 @@ public final class LeaderTasks {
         dryRuns.requested(withheld.withoutReporters(request, state).under(request.disk()));
     }
 
+    /** Log appends entries without dry runs again, so their copy of the state is dropped. */
+    public void endDryRuns() {
+        dryRuns.end();
+    }
+
     /** The job of {@link LeaderPort#copy} has ended. Returns the Machine's effects, because folding resumes. */
     public List<Effect> copied(DryRunCopy copy) {
         dryRuns.copied(copy);
