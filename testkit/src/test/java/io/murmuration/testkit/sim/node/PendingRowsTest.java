@@ -37,12 +37,18 @@ final class PendingRowsTest {
 
     record SendLater(String key) implements Change, Command<Void> {}
 
+    record Post(String key) implements Change, Command<Void> {}
+
     record Mail(String key) {}
+
+    record Letter() {}
 
     private static EntityBuilder<Integer> folds() {
         return Entities.startingFrom(0, Change.class, Change::key)
                 .emitting(Mail.class)
+                .emitting(Letter.class)
                 .on(Add.class, (sum, add, meta) -> Applied.of(sum + 1))
+                .on(Post.class, (sum, post, meta) -> Applied.of(sum).emit(post.key(), new Letter()))
                 .on(Send.class, (sum, send, meta) -> Applied.of(sum).emit(send.key(), new Mail(send.key())))
                 .on(
                         SendLater.class,
@@ -105,6 +111,34 @@ final class PendingRowsTest {
         leader.pass(3_000);
         assertThat(leader.delivered).hasSize(602).doesNotHaveDuplicates();
         assertThat(leader.tasks.wakeAt()).isEqualTo(Deadline.NEVER);
+    }
+
+    @Test
+    void aDestinationWithoutEffectsLeavesItsPartOfTheWindowToTheOthers() {
+        LoneLeader leader = leader(folds());
+        leader.ask(null, new Post("once"));
+        leader.pass(5);
+        assertThat(leader.delivered).hasSize(1);
+
+        leader.handler = mail -> new IllegalStateException();
+        IntStream.range(0, 100).forEach(n -> leader.ask(null, new Send("e" + n)));
+        leader.pass(200);
+
+        assertThat(leader.tasks.failing())
+                .as("effects that are retried without a scan")
+                .hasSize(32);
+    }
+
+    @Test
+    void aScanOfEffectsThatFailDoesNotFloodTheirHandler() {
+        LoneLeader leader = leader(folds());
+        leader.handler = mail -> new IllegalStateException();
+        IntStream.range(0, 600).forEach(n -> leader.ask(null, new Send("bad" + n)));
+        leader.restart(folds().build());
+
+        leader.pass(100);
+
+        assertThat(leader.view().delivering().attempts()).isLessThan(450);
     }
 
     @Test

@@ -141,6 +141,8 @@ final class DeliveryWindow {
 
     /** Passes on at most one page of keys, whether or not they are tracked. */
     void scan(long now, Consumer<String> found) {
+        // A destination without effects leaves its part of the window to the others.
+        destinations.values().removeIf(each -> each.keys + each.failing == 0 && !position.isBefore(each.missingUntil));
         if (Deadline.due(scanAllAt, now)) {
             scanAllAt = Deadline.NEVER;
             scanAllUntil = position.nextLap();
