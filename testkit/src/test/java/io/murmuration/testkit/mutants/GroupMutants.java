@@ -99,6 +99,12 @@ final class GroupMutants {
                 Mutant.of("rounds await slow groups", "command batching", "a slow group delays the others")
                         .patch(ROUNDS, "keepsPace(long now) { return", "keepsPace(long now) { return true ||")
                         .caughtByUnitTest(SCENARIOS + "aSlowGroupDelaysNoOther"),
+                Mutant.of("busy groups send at once", "command batching", "small batches saturate the processors")
+                        .patch("actor/gateway/BusyGroups.java", "return dense;", "return false;")
+                        .caughtByUnitTest(SCENARIOS + "manyBusyGroupsHoldNewCommandsBackUntilTheirAnswers"),
+                Mutant.of("busy groups take no turns", "command batching", "small batches queue at the members")
+                        .patch("actor/gateway/BusyGroups.java", "admittedCommands >= window", "false")
+                        .caughtByUnitTest(SCENARIOS + "groupsWithManyCommandsInFlightTakeTurnsWithLargeBatches"),
                 Mutant.of("rounds over a distance", "command batching", "commands wait half a round trip")
                         .patch("core/client/TripEstimate.java", "shortest < DISTANT_NANOS", "true")
                         .caughtByUnitTest(SCENARIOS + "distantGroupsDoNotWaitForEachOther"),

@@ -13,7 +13,8 @@ final class PipelineMutants {
         return List.of(
                 Mutant.of("load taken for distance", "pipelining", "a busy group sends small batches")
                         .patch("core/model/flow/RoundTrips.java", " && queueing() <= base()", "")
-                        .caughtByUnitTest(TESTS + "admitsOneBatchAtATimeUnderLoad"),
+                        .caughtByUnitTest("io.murmuration.testkit.sim.SteadyClusterTest#"
+                                + "distantReadsShareRoundsOnceMessagesQueueForTheProcessor"),
                 Mutant.of("window closes on a full link", "pipelining", "catch-up leaves a distant link idle")
                         .patch("core/log/Progress.java", "trips.hasDistance() &&", "trips.isDistant() &&")
                         .caughtByUnitTest("io.murmuration.testkit.sim.SteadyClusterTest#"

@@ -3,11 +3,15 @@ package io.murmuration.testkit.sim;
 import static io.murmuration.testkit.sim.SteadyCluster.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.actor.Wire;
+import io.murmuration.core.model.ClientRpc.ReadIndex;
+import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,7 +28,7 @@ final class SteadyClusterTest {
             cluster.call(node, command, call -> trips.add((double) (call.endedAt - call.calledAt) / cluster.roundTrip));
             cluster.run((long) (random.nextExponential() * 1_000 * MILLI / perSecond));
         }
-        cluster.run(5 * cluster.roundTrip);
+        cluster.run(5 * (cluster.roundTrip + 2 * cluster.perMessage));
         assertThat(trips).hasSize(1_000);
         return trips.stream().sorted().toList();
     }
@@ -75,6 +79,42 @@ final class SteadyClusterTest {
 
         assertThat(answered[0] / cluster.counts.get(command ? "AppendEntries" : "Heartbeat"))
                 .isGreaterThan(10);
+    }
+
+    @Test
+    void distantReadsShareRoundsOnceMessagesQueueForTheProcessor() {
+        SteadyCluster cluster = new SteadyCluster(2 * MILLI, FSYNC);
+        latencies(cluster, cluster.leader(), false, 1_000);
+        cluster.perMessage = MILLI;
+        cluster.counts.clear();
+
+        latencies(cluster, cluster.leader(), false, 5_000);
+
+        assertThat(cluster.counts.get("Heartbeat")).isLessThan(80);
+    }
+
+    @Test
+    void aFollowerWithWaitersLearnsOfCommitsAtOnceUnlessTheyAreFrequent() {
+        SteadyCluster cluster = new SteadyCluster(MILLI / 10, MILLI / 10);
+        SimNode follower = cluster.followers().get(0);
+        ReadIndex waiters = new ReadIndex(new UUID(1, 1), ReadIndex.WAITERS);
+        Wire announcement = new Wire(follower.groupId(), follower.self(), waiters);
+        cluster.transmit(follower, ActorKind.GATEWAY, cluster.leader().name(), ActorKind.LOG, announcement);
+        cluster.run(MILLI);
+
+        cluster.call(cluster.leader(), true, call -> {});
+        cluster.run(MILLI);
+        assertThat(follower.machine().applied())
+                .isEqualTo(cluster.leader().machine().applied());
+
+        cluster.counts.clear();
+        for (int i = 0; i < 200; i++) {
+            cluster.call(cluster.leader(), true, call -> {});
+            cluster.run(MILLI / 3);
+        }
+        assertThat(cluster.counts.get("AppendEntries"))
+                .as("of which 400 carry entries")
+                .isLessThan(440);
     }
 
     @Test

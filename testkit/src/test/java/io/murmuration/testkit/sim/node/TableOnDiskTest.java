@@ -48,6 +48,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.disk.SimDisk;
 import io.murmuration.testkit.sim.model.SimCodec;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,6 +58,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -153,10 +155,33 @@ final class TableOnDiskTest {
 
     private TableFiles scarceFiles() {
         TableFiles files = new SimDisk().tables().open();
-        return (TableFiles) Proxy.newProxyInstance(
-                TableFiles.class.getClassLoader(),
-                new Class<?>[] {TableFiles.class},
-                (proxy, method, args) -> method.getName().equals("freeBytes") ? freeBytes : method.invoke(files, args));
+        return proxy(
+                TableFiles.class,
+                (unused, method, args) ->
+                        method.getName().equals("freeBytes") ? freeBytes : method.invoke(files, args));
+    }
+
+    /** Its tables refuse every spill, and count the rows. */
+    private static TableFiles stalledFiles(AtomicInteger offeredRows) {
+        TableFiles files = new SimDisk().tables().open();
+        return proxy(TableFiles.class, (unused, method, args) -> {
+            Object result = method.invoke(files, args);
+            return result instanceof TableFiles.Table table ? stalled(table, offeredRows) : result;
+        });
+    }
+
+    private static TableFiles.Table stalled(TableFiles.Table table, AtomicInteger offeredRows) {
+        return proxy(TableFiles.Table.class, (unused, method, args) -> {
+            if (!method.getName().equals("tryWrite")) {
+                return method.invoke(table, args);
+            }
+            offeredRows.addAndGet(((List<?>) args[0]).size());
+            return false;
+        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     @Test
@@ -551,6 +576,16 @@ final class TableOnDiskTest {
     }
 
     @Test
+    void anEngineThatStallsIsNotOfferedItsChangesAgainAtEveryEntry() {
+        AtomicInteger offeredRows = new AtomicInteger();
+        Spilling replica = new Spilling("test", "n1", stalledFiles(offeredRows));
+
+        replica.add(1_000);
+
+        assertThat(offeredRows).hasValueBetween(1, 2_000);
+    }
+
+    @Test
     void changesThatCannotSpillStartTheNextSnapshot() {
         Spilling replica = new Spilling();
         replica.add();
@@ -728,7 +763,7 @@ final class TableOnDiskTest {
     /** A Machine after its first snapshot, which has created its table. */
     private final class Spilling {
         final ChangesBudget memory = new ChangesBudget(NODE_BYTES);
-        final TableSnapshots tables = replica(memory, scarceFiles());
+        final TableSnapshots tables;
         final Machine<Entities<Integer>> machine;
         private Image<?> taken;
 
@@ -737,6 +772,11 @@ final class TableOnDiskTest {
         }
 
         Spilling(String group, String node) {
+            this(group, node, scarceFiles());
+        }
+
+        Spilling(String group, String node, TableFiles files) {
+            tables = replica(memory, files);
             machine = machine(tables, group, node);
             add();
             takes(machine.snapshotNow());

@@ -22,32 +22,32 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Four groups under all invariants get commands at a fixed rate through n1, which has the limits of production. */
+/** Groups under all invariants get commands through n1, which has the limits of production. */
 final class BatchingScenariosTest {
     private static final long T = 500 * MILLI;
     private static final int COMMANDS = 1_200;
     private static final long BUSY = 50 * MICRO;
 
-    private final SimEngine engine = new SimEngine(
-            1,
-            new FaultProfile(Set.of(), 3, T, 1, null),
-            new SimEngine.Layout(3, 4, 1),
-            new Trace(null),
-            (node, why) -> {
-                throw new AssertionError(why);
-            });
-    private final List<Shard> shards =
-            IntStream.range(0, 4).mapToObj(Shard::new).toList();
+    private static final long NEAR = 200 * MICRO;
+
+    private SimEngine engine;
+    private List<Shard> shards;
+
+    /** The processor time that a node needs to receive a message, and until when each node is busy with that. */
+    private long perMessage;
+
+    private final long[] busyUntil = new long[3];
     private int messages;
     private int fsyncs;
 
     @Test
     void busyGroupsShareRounds() {
-        start();
+        start(4, NEAR);
 
         run(COMMANDS, BUSY);
 
@@ -57,7 +57,7 @@ final class BatchingScenariosTest {
 
     @Test
     void aSlowGroupDelaysNoOther() {
-        start();
+        start(4, NEAR);
         double before = run(COMMANDS, BUSY).getAverage();
 
         shards.get(0).hop = 3 * MILLI;
@@ -68,7 +68,7 @@ final class BatchingScenariosTest {
 
     @Test
     void aGroupThatIsCutOffDelaysNoOther() {
-        start();
+        start(4, NEAR);
         LongSummaryStatistics before = run(COMMANDS, BUSY);
 
         shards.get(0).hop = 10 * T;
@@ -80,14 +80,61 @@ final class BatchingScenariosTest {
 
     @Test
     void distantGroupsDoNotWaitForEachOther() {
-        shards.forEach(shard -> shard.hop = 10 * MILLI);
-        start();
+        start(4, 10 * MILLI);
         double alone = run(8, 50 * MILLI).getAverage();
 
         assertThat(run(400, MILLI / 2).getAverage()).isLessThan(1.1 * alone);
     }
 
-    private void start() {
+    @Test
+    void manyBusyGroupsHoldNewCommandsBackUntilTheirAnswers() {
+        assertThat(messagesPerCommand(20, 1_024)).isLessThan(0.3);
+    }
+
+    @Test
+    void groupsWithManyCommandsInFlightTakeTurnsWithLargeBatches() {
+        assertThat(messagesPerCommand(64, 4_096)).isLessThan(0.175);
+    }
+
+    /** Measures a closed loop on nodes whose processors are the limit. */
+    private double messagesPerCommand(int groups, int callers) {
+        start(groups, NEAR);
+        perMessage = 200 * MICRO;
+        SimCall[] calls = new SimCall[callers];
+        keepAsking(calls, 2 * callers);
+        messages = 0;
+        keepAsking(calls, 2 * callers);
+        return messages / (2.0 * callers);
+    }
+
+    /** Each caller asks a random group as soon as it has an answer, until this many commands have been sent. */
+    private void keepAsking(SimCall[] calls, int commands) {
+        Random random = new Random(commands);
+        for (int sent = 0, turn = 0; sent < commands; turn++) {
+            SimCall last = calls[turn % calls.length];
+            if (last == null || last.status == SimCall.Status.OK) {
+                calls[turn % calls.length] =
+                        shards.get(random.nextInt(shards.size())).ask();
+                sent++;
+                engine.runFor(5 * MICRO);
+            } else if (turn % 256 == 0) {
+                assertThat(engine.now() - last.calledAt).isLessThan(2 * T);
+                engine.runFor(5 * MICRO);
+            }
+        }
+    }
+
+    private void start(int groups, long hop) {
+        engine = new SimEngine(
+                1,
+                new FaultProfile(Set.of(), 3, T, 1, null),
+                new SimEngine.Layout(3, groups, 1),
+                new Trace(null),
+                (node, why) -> {
+                    throw new AssertionError(why);
+                });
+        shards = IntStream.range(0, groups).mapToObj(Shard::new).toList();
+        shards.forEach(shard -> shard.hop = hop);
         engine.calm();
         engine.addHosts(shards);
         shards.get(0).nodes().forEach(node -> node.host().start());
@@ -115,7 +162,7 @@ final class BatchingScenariosTest {
     private final class Shard extends EngineGroup {
         private final ScenarioCalls calls = new ScenarioCalls();
         private final InvariantChecker checker;
-        private long hop = 200 * MICRO;
+        private long hop;
 
         Shard(int place) {
             super(
@@ -138,7 +185,13 @@ final class BatchingScenariosTest {
         public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
             if (to == ActorKind.LOG || to == ActorKind.GATEWAY) {
                 messages++;
-                postLater(node(other), to, hop, message);
+                int target = node(other).number();
+                long arrival = engine.now() + hop;
+                if (perMessage > 0) {
+                    busyUntil[target] = Math.max(arrival, busyUntil[target]) + perMessage;
+                    arrival = busyUntil[target];
+                }
+                postLater(node(other), to, arrival - engine.now(), message);
             } else {
                 super.transmit(node, from, other, to, message);
             }
