@@ -255,6 +255,10 @@ tests:
         values: 1x10 0x14
       - series: 'murmuration_replicas_with_finding{kind="member_behind",node="n2",job="murmuration",instance="n2"}'
         values: 0x12 1x12
+      - series: 'murmuration_replicas_with_finding{kind="member_too_slow",node="n1",job="murmuration",instance="n1"}'
+        values: 1x10 0x14
+      - series: 'murmuration_replicas_with_finding{kind="member_too_slow",node="n2",job="murmuration",instance="n2"}'
+        values: 0x12 1x12
       - series: 'murmuration_replicas_with_finding{kind="overloaded",node="n1",job="murmuration",instance="n1"}'
         values: 1x10 0x14
       - series: 'murmuration_replicas_with_finding{kind="overloaded",node="n2",job="murmuration",instance="n2"}'
@@ -299,6 +303,14 @@ tests:
             exp_annotations:
               summary: "A group of murmuration has a member that lags or does not respond."
               description: "Another failure may cost the majority. Run murmuration explain on the leader."
+      - {alertname: MurmurationMemberTooSlow, eval_time: 4m, exp_alerts: []}
+      - alertname: MurmurationMemberTooSlow
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: murmuration, kind: member_too_slow, severity: warning}
+            exp_annotations:
+              summary: "A group of murmuration has a member that cannot catch up at the current load."
+              description: "Run murmuration explain on the leader for the cause and the remedy."
       - {alertname: MurmurationOverloaded, eval_time: 4m, exp_alerts: []}
       - alertname: MurmurationOverloaded
         eval_time: 6m

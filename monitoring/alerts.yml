@@ -110,6 +110,16 @@ groups:
           summary: "A group of {{ $labels.job }} has a member that lags or does not respond."
           description: "Another failure may cost the majority. Run murmuration explain on the leader."
 
+      - alert: MurmurationMemberTooSlow
+        expr: |
+          max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="member_too_slow"}[2m])) > 0
+            and count_over_time(
+              (max by (job, kind) (murmuration_replicas_with_finding{kind="member_too_slow"}) > 0)[15m:15s]) > 20
+        labels: {severity: warning}
+        annotations:
+          summary: "A group of {{ $labels.job }} has a member that cannot catch up at the current load."
+          description: "Run murmuration explain on the leader for the cause and the remedy."
+
       - alert: MurmurationApplyBehind
         expr: |
           max_over_time(murmuration_replicas_with_finding{kind="not_applied"}[2m]) > 0

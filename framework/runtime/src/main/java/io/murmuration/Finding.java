@@ -236,7 +236,13 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *
          * @since 0.5.0
          */
-        HELD;
+        HELD,
+        /**
+         * A member cannot catch up at the current load, so it stays behind. Only the leader reports this.
+         *
+         * @since 0.6.0
+         */
+        MEMBER_TOO_SLOW;
 
         /**
          * Returns whether a problem of this kind concerns the replicas and their log, so that a rolling restart should
@@ -247,8 +253,8 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *     {@link #PROJECTION_LAGGING}, {@link #MEMORY_FULL}, {@link #CPU_STARVED}, {@link #KEYS_FULL},
          *     {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING}, {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE},
          *     {@link #UPGRADE_PENDING}, {@link #UPGRADE_FAILED}, {@link #UNREADABLE_VALUES}, {@link #INDEX_INVALID},
-         *     {@link #INDEX_BLOCKED}, {@link #DISK_LOW}, {@link #DISK_FULL}, {@link #HELD}, {@link #UNDECLARED_DATA}
-         *     and {@link #TIMERS_SET_ASIDE}
+         *     {@link #INDEX_BLOCKED}, {@link #DISK_LOW}, {@link #DISK_FULL}, {@link #HELD}, {@link #UNDECLARED_DATA},
+         *     {@link #TIMERS_SET_ASIDE} and {@link #MEMBER_TOO_SLOW}, which accompanies {@link #MEMBER_BEHIND}
          * @since 0.2.0
          */
         public boolean affectsReplication() {
@@ -273,6 +279,7 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
                         DISK_LOW,
                         DISK_FULL,
                         HELD,
+                        MEMBER_TOO_SLOW,
                         CPU_STARVED -> false;
                 default -> true;
             };

@@ -74,6 +74,7 @@ final class HealthRulesTest {
         "s-1-of-2, MEMBERS_CHANGING, , false",
         "s-1-of-2, HANDING_OVER, , false",
         "s-1-of-2, MEMBER_BEHIND, n4, false",
+        "s-1-of-2, MEMBER_TOO_SLOW, n4, true",
         "s-1-of-2, MEMBER_BEHIND, n2, true",
         "s-1-of-2, MEMBER_BEHIND, n1, true",
         "s-1-of-2, NOT_A_MEMBER, n1, true",

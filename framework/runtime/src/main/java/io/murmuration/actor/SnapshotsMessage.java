@@ -107,6 +107,9 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, PurgeSt
     /** Log's base record for the snapshot at this index is durable. */
     record Covered(long index) implements Local {}
 
+    /** The log no longer continues from the snapshot at this index, which a follower is downloading. */
+    record Outdated(long index) implements Local {}
+
     /** Log has installed the snapshot of {@link Install}. */
     record Installed(long index) implements Local {}
 

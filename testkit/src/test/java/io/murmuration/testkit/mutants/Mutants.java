@@ -42,6 +42,7 @@ final class Mutants {
         all.addAll(ArchiverMutants.pins());
         all.addAll(ArchiverMutants.copying());
         all.addAll(BudgetMutants.lending());
+        all.addAll(SlowMemberMutants.all());
         all.addAll(SnapshotMutants.keeping());
         all.addAll(SnapshotMutants.pulling());
         all.addAll(PipelineMutants.pipelining());

@@ -276,6 +276,18 @@ public sealed interface Effect {
     }
 
     /**
+     * Reports that the log no longer continues from a snapshot that is being downloaded, so a newer one need not wait.
+     *
+     * @param index the last index that the snapshot includes
+     */
+    record Outdated(long index) implements Effect {
+        @Override
+        public void to(Port port) {
+            port.outdated(this);
+        }
+    }
+
+    /**
      * Reports that a received snapshot was not installed.
      *
      * @param index the last index that it includes

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param growth how fast the leader's log grows
  * @param intake how fast the member receives, or null if that is not known
  * @param transfer how long a snapshot takes to reach it, or null if that is not known
- * @param repeats how often it has needed another snapshot after it had downloaded one
+ * @param repeats how often it has needed another snapshot after a download in vain
  * @param retention how much of its log the leader can retain
  */
 public record Lag(
@@ -135,8 +135,8 @@ public record Lag(
         if (heapFor(timed, ADVICE_FACTOR) > retention.heapBytes()) {
             remedy.append(String.format(
                     Locale.ROOT,
-                    " The log needs %,d MiB of the heap for this, but has %,d bytes. Set murmuration.log-bytes-max to at"
-                            + " least %dMiB, and make room for that in murmuration.heap-bytes-max and"
+                    " The log needs %,d MiB of the heap for this, but has %,d bytes. Set murmuration.log-bytes-max to"
+                            + " at least %dMiB, and make room for that in murmuration.heap-bytes-max and"
                             + " all-groups-bytes-max.",
                     heap,
                     retention.heapBytes(),

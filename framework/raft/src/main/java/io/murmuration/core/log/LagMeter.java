@@ -87,9 +87,12 @@ final class LagMeter {
         @Nullable
         Attempt attempt;
 
-        /** The last attempt whose download was complete before {@link #attempt} began. */
+        /** Of the earlier attempts, the last one that was timed, and the last one whose download was complete. */
         @Nullable
         Attempt previous;
+
+        @Nullable
+        Attempt installed;
 
         /** Whether entries have been timed since the last download. */
         boolean fedLast;
@@ -192,9 +195,13 @@ final class LagMeter {
         current.storingSince = Deadline.NEVER;
         Attempt attempt = current.attempt;
         if (attempt == null || index > attempt.index) {
-            if (attempt != null && attempt.fraction == 1) {
-                current.previous = attempt;
-                current.repeats++;
+            if (attempt != null) {
+                boolean complete = attempt.fraction == 1;
+                boolean outdated = attempt.fraction > 0
+                        && attempt.index < state.tail().base().index();
+                current.previous = isTimed(attempt, state.settings().timeoutNanos()) ? attempt : current.previous;
+                current.installed = complete ? attempt : current.installed;
+                current.repeats += complete || outdated ? 1 : 0;
             }
             attempt = new Attempt(index, state.prefix().size(), state.tail().bytesAfter(index), now);
             current.attempt = attempt;
@@ -246,11 +253,11 @@ final class LagMeter {
 
     private Lag.Transfer transfer(Episode current, Attempt timed, long timeout) {
         // The follower reports every T, so an installation can have lasted that much longer.
-        long install = timeout + Math.max(installNanos(timed), installNanos(current.previous));
+        long install = timeout + Math.max(installNanos(timed), installNanos(current.installed));
         return new Lag.Transfer(
                 timed.downloadNanos(),
                 install,
-                current.previous != null || follower.match() >= timed.index,
+                current.installed != null || follower.match() >= timed.index,
                 timed.backlogBytes,
                 current.batches.perSecond());
     }

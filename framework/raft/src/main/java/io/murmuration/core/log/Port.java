@@ -80,6 +80,9 @@ public interface Port {
     /** Returns refused entries to the Machine. */
     default void notAppended(Effect.NotAppended effect) {}
 
+    /** Lets other downloads replace that of an outdated snapshot. */
+    default void outdated(Effect.Outdated effect) {}
+
     /** Passes a slice of the log to its reader. */
     default void archive(Effect.Archive effect) {}
 }

@@ -1,6 +1,7 @@
 package io.murmuration.core.log;
 
 import io.murmuration.core.model.SnapshotRpc;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks a follower from its first pull of a snapshot until it has caught up. The leader retains its entries meanwhile,
@@ -20,8 +21,16 @@ final class Refill {
     private long nextOffer;
     private long nextOfferAt;
     private boolean overtaken;
+    private SnapshotRpc.@Nullable Held lastOffer;
 
-    void offered(long index, boolean first, long timeout, long now) {
+    /** The snapshot that is being downloaded, if known, and when a part of it was last requested. */
+    private SnapshotRpc.@Nullable Held download;
+
+    private long requestedAt;
+
+    void offered(SnapshotRpc.Held offer, boolean first, long timeout, long now) {
+        long index = offer.last().index();
+        lastOffer = offer;
         if (first || now - nextOfferAt >= timeout) {
             oldestOffer = first ? index : nextOffer;
             nextOffer = index;
@@ -47,6 +56,18 @@ final class Refill {
     void pulled(long index, long last, long now) {
         snapshot = index;
         beginRound(index, last, now);
+    }
+
+    /** Records a request for a part of a snapshot, or the report that it is complete. */
+    void downloads(long index, boolean complete, long now) {
+        SnapshotRpc.Held known = lastOffer != null && lastOffer.last().index() == index ? lastOffer : download;
+        download = complete || known == null || known.last().index() != index ? null : known;
+        requestedAt = now;
+    }
+
+    /** The snapshot that is being downloaded, or null if none was requested within this time. */
+    SnapshotRpc.@Nullable Held download(long silenceMax, long now) {
+        return now - requestedAt < silenceMax ? download : null;
     }
 
     void beginRound(long match, long last, long now) {

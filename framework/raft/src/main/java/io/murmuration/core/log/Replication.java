@@ -364,6 +364,7 @@ final class Replication {
                 progress.refill().overtaken();
             }
             progress.pulled(snapshot, state.tail().lastIndex(), now);
+            progress.refill().downloads(snapshot, fraction == 1, now);
             progress.meter().pulled(state, snapshot, fraction, now);
         }
     }
@@ -494,11 +495,11 @@ final class Replication {
 
     /** "The leader has already discarded the next log entry that it needs to send to a follower" (§7). */
     private boolean offer(Progress progress, EntryId end, long now) {
-        Held snapshot = state.prefix().held();
+        Held snapshot = snapshotFor(progress, now);
         if (snapshot != null && snapshot.last().index() >= state.tail().base().index()) {
             sendLineageIfDue(progress);
             boolean first = progress.state() != Progress.State.SNAPSHOTTING;
-            progress.refill().offered(snapshot.last().index(), first, timeout(), now);
+            progress.refill().offered(snapshot, first, timeout(), now);
             long sequence = progress.offered(now);
             state.emit(new Effect.Send(progress.peer().node(), new SnapshotOffer(term, sequence, snapshot)));
             return true;
@@ -510,6 +511,27 @@ final class Replication {
                     + ". It must wait until this node or another leader has a snapshot again."));
         }
         return false;
+    }
+
+    /**
+     * This node serves one snapshot at a time, and a follower must not wait for a slower one. It therefore joins a
+     * download in progress, or replaces that download if the log no longer continues from its snapshot.
+     */
+    private @Nullable Held snapshotFor(Progress progress, long now) {
+        Held newest = state.prefix().held();
+        for (Progress other : followers.values()) {
+            Held download = other.refill().download(PULL_TIMEOUTS * timeout(), now);
+            if (other == progress || download == null || newest == null || download.equals(newest)) {
+                continue;
+            }
+            long index = download.last().index();
+            if (index < state.tail().base().index() || state.prefix().holdsObsolete()) {
+                state.emit(new Effect.Outdated(index));
+            } else if (other.refill().download(timeout(), now) != null) {
+                return download;
+            }
+        }
+        return newest;
     }
 
     /** Probes at the base if the next entry has been compacted. The reply shows whether a snapshot is needed. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * and shared by all receivers, so it is sent completely even if it is deleted meanwhile. Not thread-safe.
  *
  * <p>A request for a newer snapshot waits until the current downloads have finished, and is then answered without a
- * retry.
+ * retry. A leader avoids that wait: it offers the snapshot that is being served, or declares it {@link #outdated}.
  */
 final class SnapshotSender {
     /**
@@ -125,6 +125,13 @@ final class SnapshotSender {
         if (misses >= MISSES_MAX && loading == null && waiting.isEmpty() && heldTill() == Deadline.NEVER) {
             next(newest);
             load(newest.id());
+        }
+    }
+
+    /** Ends the downloads of a snapshot that cannot complete a refill, if another receiver waits for them. */
+    void outdated(long index, @Nullable Held newest) {
+        if (served != null && served.index() == index && !waiting.isEmpty()) {
+            next(newest);
         }
     }
 

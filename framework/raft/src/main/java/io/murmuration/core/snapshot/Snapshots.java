@@ -193,6 +193,17 @@ public final class Snapshots {
     }
 
     /**
+     * Log no longer continues from a snapshot, so its downloads give way to any request for a newer one.
+     *
+     * @param index the index of that snapshot
+     * @param now the monotonic clock
+     */
+    public List<Effect> outdated(long index, long now) {
+        sender.outdated(index, withholds(now) ? null : newest);
+        return out.take();
+    }
+
+    /**
      * Log's record of a snapshot is durable, so older snapshots can be deleted.
      *
      * @param index the index of that snapshot

@@ -3,6 +3,7 @@ package io.murmuration.core.log;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Replay;
 import io.murmuration.core.model.SnapshotRpc;
@@ -30,6 +31,7 @@ final class JournaledLog {
     private final List<StoreRecord> records = new ArrayList<>();
     private final JournalPrefix prefix = new JournalPrefix();
     private final long tailBytes;
+    private final List<String> acknowledging;
     private long commands;
 
     /** Leads term 1. Follower b acknowledges all that is written, and a is silent. */
@@ -38,9 +40,13 @@ final class JournaledLog {
     }
 
     JournaledLog(int featureLevel, long tailBytes) {
+        this(featureLevel, tailBytes, Logs.members("a", "b", "l"), List.of("b"));
+    }
+
+    JournaledLog(int featureLevel, long tailBytes, Members members, List<String> acknowledging) {
         this.tailBytes = tailBytes;
-        records.add(new StoreRecord.Founded(
-                Logs.GATEWAY_ID, Logs.members("a", "b", "l").withFeatureLevel(featureLevel)));
+        this.acknowledging = acknowledging;
+        records.add(new StoreRecord.Founded(Logs.GATEWAY_ID, members.withFeatureLevel(featureLevel)));
         records.add(new StoreRecord.BallotCast(new Ballot(1, null)));
         log = recovered();
         perform(log.machineReady(0));
@@ -76,7 +82,9 @@ final class JournaledLog {
         for (int i = 0; i < count; i++) {
             perform(log.propose(Logs.GATEWAY, Logs.propose(++commands, bytes, commands), new Moment(now, 1)));
             perform(log.flush(now));
-            from("b", new LogRpc.Matched(log.fence(), Long.MAX_VALUE, log.last().index()));
+            acknowledging.forEach(node -> from(
+                    node,
+                    new LogRpc.Matched(log.fence(), Long.MAX_VALUE, log.last().index())));
         }
     }
 

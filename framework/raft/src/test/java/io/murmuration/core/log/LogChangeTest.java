@@ -350,6 +350,29 @@ class LogChangeTest {
         assertThat(rig.responses()).noneMatch(Declined.class::isInstance);
     }
 
+    @Test
+    void learnerThatNeedsOneSlowDownloadAfterAnotherIsDropped() {
+        ChangeRig rig = ChangeRig.leading(THREE);
+        rig.orders(ADD_C);
+        rig.met(peer("c"));
+        rig.acks("a", "b");
+
+        for (long step = 0; step < 5 * (LearnerCatchUp.REPEATS_MAX + 1); step++) {
+            assertThat(step > 5 * LearnerCatchUp.REPEATS_MAX
+                            || rig.inForce().learners().size() == 1)
+                    .isTrue();
+            rig.perform(rig.log.propose(Logs.GATEWAY, propose(step + 1, 1_000, step + 1), rig.moment()));
+            rig.perform(rig.log.flush(rig.now));
+            rig.perform(rig.log.pulled(peer("c"), 1 + step / 5, step % 5 / 4.0, rig.now));
+            rig.passes(Logs.T, () -> rig.acks("a", "b"));
+        }
+
+        assertThat(rig.inForce()).isEqualTo(THREE);
+        assertThat(rig.responses().get(rig.responses().size() - 1))
+                .isInstanceOfSatisfying(
+                        Declined.class, declined -> assertThat(declined.why()).startsWith("c cannot keep up"));
+    }
+
     /** Thesis 4.2.1: "If the last round lasts less than an election timeout, then the leader adds the new server". */
     @Test
     void aLearnerIsPromotedOnlyAfterARoundThatWasShort() {

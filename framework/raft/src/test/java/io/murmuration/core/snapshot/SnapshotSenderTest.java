@@ -118,6 +118,22 @@ class SnapshotSenderTest {
         assertThat(core.loaded(NEW.id(), SIX, now)).containsExactly(head(N3, NEW));
     }
 
+    @Test
+    void aDownloadOfAnOutdatedSnapshotEndsOnlyIfAnotherReceiverWaits() {
+        pull(N2, OLD, 0);
+        core.loaded(OLD.id(), SIX, now);
+        newer();
+        assertThat(core.outdated(5, now)).isEmpty();
+        assertThat(pull(N2, OLD, 0)).contains(head(N2, OLD));
+        pull(N3, NEW, 0);
+        assertThat(core.outdated(4, now)).isEmpty();
+
+        assertThat(core.outdated(5, now)).containsExactly(new Effect.Load(NEW.id()));
+
+        assertThat(core.loaded(NEW.id(), SIX, now)).containsExactly(head(N3, NEW));
+        assertThat(pull(N2, OLD, 4)).containsExactly(gone(N2, OLD));
+    }
+
     /** A node that waits for a newer snapshot need not ask again, which matters because its retries back off. */
     @Test
     void servesAWaitingReceiverOnceTheActiveOneTimesOut() {

@@ -329,7 +329,7 @@ public final class DiskSpace {
         postponed.put(group, new Postponed(downloadedBytes, wanted, measurements + DOWNLOAD_PAUSE_MEASUREMENTS));
     }
 
-    /** Each futile download would exhaust this node and slow the leader's commands. */
+    /** Each futile download would exhaust this node's disk again. */
     public synchronized boolean mayDownload(String group, long bytes) {
         return postponed.computeIfPresent(group, (name, last) -> bytes < last.downloadedBytes() ? null : last) == null;
     }

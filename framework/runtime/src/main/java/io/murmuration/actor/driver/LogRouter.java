@@ -186,6 +186,11 @@ final class LogRouter implements Port {
     }
 
     @Override
+    public void outdated(Effect.Outdated effect) {
+        host.toSnapshots(new SnapshotsMessage.Outdated(effect.index()));
+    }
+
+    @Override
     public void covered(Effect.Covered effect) {
         host.toSnapshots(new SnapshotsMessage.Covered(effect.index()));
     }

@@ -196,6 +196,8 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
             return mayDownload(m.offer()) ? core.fetch(m.offer(), now) : List.of();
         } else if (message instanceof SnapshotsMessage.Covered m) {
             return core.covered(m.index());
+        } else if (message instanceof SnapshotsMessage.Outdated m) {
+            return core.outdated(m.index(), now);
         } else if (message instanceof SnapshotsMessage.Installed m) {
             abandoned = 0;
             if (tables != null) {

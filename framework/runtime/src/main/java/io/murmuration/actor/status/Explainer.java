@@ -453,6 +453,10 @@ public final class Explainer {
                             .noneMatch(notice -> notice.node().equals(node))) {
                 findings.add(new Finding(Kind.MEMBER_BEHIND, node, sentence));
             }
+            String advice = one.advice();
+            if (advice != null) {
+                findings.add(new Finding(Kind.MEMBER_TOO_SLOW, node, advice));
+            }
         }
         report(Kind.SETTINGS_DIFFER, leading.settingsDiffer());
         if (leading.unverified() != null) {

@@ -145,12 +145,11 @@ record FollowerExplainer(
         if (silence() >= SILENT_TIMEOUTS * timeout) {
             return ". Check that it is running, has started this group and is reachable from this node.";
         }
-        String advice = advice();
-        if (advice != null) {
-            return ". " + advice;
-        }
         if (follower.silence() >= LOG_SILENT_TIMEOUTS * timeout || (heard != null && !heard.well())) {
             return ". Check its disk, and run explain on it.";
+        }
+        if (advice() != null) {
+            return ". It cannot catch up at this load.";
         }
         return switch (follower.replicationState()) {
             case LACKS ->
@@ -166,14 +165,15 @@ record FollowerExplainer(
     }
 
     /** Why the member stays behind although it makes progress, and the remedy; null if that is not the case. */
-    private @Nullable String advice() {
+    @Nullable
+    String advice() {
         Lag lag = follower.lag();
         boolean advances = switch (follower.replicationState()) {
             case LACKS, DAMAGED -> false;
             case PULLS -> true;
             default -> follower.stillness() < STILL_TIMEOUTS * timeout;
         };
-        return lag != null && lag.persists() && advances
+        return lag != null && lag.persists() && advances && silence() < SILENT_TIMEOUTS * timeout
                 ? lag.advice(follower.peer().node())
                 : null;
     }

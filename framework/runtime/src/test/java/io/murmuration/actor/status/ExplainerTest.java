@@ -18,6 +18,7 @@ import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.admin.AdminRequest;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -64,6 +65,30 @@ class ExplainerTest {
                         "n3",
                         "n3 has not responded for 2.0 s and is known to have the log up to index 1 of 3. Check that"
                                 + " it is running, has started this group and is reachable from this node."));
+    }
+
+    @Test
+    void namesAMemberWhoseDiskLosesGroundUntilItHasCaughtUp() {
+        Situation situation = Situation.leading();
+        situation.slowDisks.put("n3", new ArrayDeque<>());
+        for (int step = 0; step < 40; step++) {
+            situation.proposes(2, 100_000);
+            situation.runs(T.dividedBy(2));
+            situation.completesWrite("n3");
+            if (step >= 20) {
+                assertThat(situation.sentence(Kind.MEMBER_BEHIND)).endsWith("It cannot catch up at this load.");
+                assertThat(situation.sentence(Kind.MEMBER_TOO_SLOW))
+                        .startsWith("n3 cannot keep up, because its disk is too slow: it receives")
+                        .contains("no murmuration.log-disk-bytes-max would");
+            }
+        }
+
+        for (int step = 0; step < 100; step++) {
+            situation.completesWrite("n3");
+            situation.runs(T.dividedBy(10));
+        }
+
+        assertThat(situation.explained().findings()).isEmpty();
     }
 
     @Test

@@ -53,6 +53,9 @@ public final class Situation {
 
     final Set<String> cut = new HashSet<>();
     final Set<String> diskHangs = new HashSet<>();
+    /** Nodes whose writes complete only in {@link #completesWrite}. */
+    final Map<String, Deque<Long>> slowDisks = new TreeMap<>();
+
     final Set<String> ill = new HashSet<>();
     final Map<String, ReplicatedLog> logs = new TreeMap<>();
     final Election election;
@@ -148,6 +151,14 @@ public final class Situation {
         for (int i = 0; i < count; i++) {
             batch++;
             logged(leads, leader().propose(Logs.GATEWAY, Logs.propose(batch, bytes, batch), moment()));
+            deliver();
+        }
+    }
+
+    void completesWrite(String node) {
+        Long sequence = slowDisks.get(node).poll();
+        if (sequence != null) {
+            logged(node, logs.get(node).written(sequence, now));
             deliver();
         }
     }
@@ -271,6 +282,8 @@ public final class Situation {
         boolean own = node.equals("n1");
         if (effect instanceof Effect.Send send) {
             send(node, send);
+        } else if (effect instanceof Effect.Write write && slowDisks.containsKey(node)) {
+            slowDisks.get(node).add(write.sequence());
         } else if (effect instanceof Effect.Write write && !diskHangs.contains(node)) {
             logged(node, log.written(write.sequence(), now));
         } else if (effect instanceof Effect.Committed committed && !(own && foldHangs)) {
