@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim;
 
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.feed.Tallies;
+import io.murmuration.testkit.sim.flow.FlowCheck;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import io.murmuration.testkit.sim.scenario.Dice;
 import io.murmuration.testkit.sim.scenario.Jobs;
@@ -13,6 +14,7 @@ import io.murmuration.testkit.sim.shards.Accounts;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** The state machines of the command line. */
 enum BuiltInMachine {
@@ -44,8 +46,14 @@ enum BuiltInMachine {
     SHARDED_LEDGER,
     /** Sharded wallets, tables or the ledger in a short run, for {@link SimulatedCluster#archiving}. */
     ARCHIVE,
+    /** Compares slow or stalling members with stopped ones. */
+    SICK_MEMBER,
+    /** Repeats a load after a passing fault or peak. */
+    PASSING_PEAK,
     /** Any other but {@link #ARCHIVE}, chosen by the seed. Every third seed is sharded. */
     ALL;
+
+    private static final double FLOW_SHARE = 0.05;
 
     /** A quarter of the seeds of {@link #ALL} run the ledger, and half of the others the dice. */
     BuiltInMachine ofSeed(long seed) {
@@ -69,6 +77,16 @@ enum BuiltInMachine {
                     : random.pick(List.of(SHARDS, SHARDS, SHARDED_ENTITIES, SHARDED_TABLES, SHARDED_FEED));
         }
         return drawn < 0.5 ? DICE : random.pick(List.of(REGISTERS, JOBS, JOBS, ENTITIES, TABLES, FEED));
+    }
+
+    /** Returns the check of flow control that a seed runs instead of a {@link SimulatedCluster}, or null. */
+    @Nullable
+    FlowCheck flowCheck(long seed) {
+        SimRandom random = SimRandom.named(seed, "flow check");
+        if (this == ALL && random.chance(FLOW_SHARE)) {
+            return random.pick(List.of(FlowCheck.values()));
+        }
+        return this == SICK_MEMBER ? FlowCheck.SICK_MEMBER : this == PASSING_PEAK ? FlowCheck.PASSING_PEAK : null;
     }
 
     boolean isSharded() {

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim;
 
+import io.murmuration.testkit.sim.flow.FlowCheck;
 import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.random.RunningGroup;
 import io.murmuration.testkit.sim.random.Simulation;
@@ -199,6 +200,22 @@ public record Report(
                 0,
                 simulation.faults(),
                 digest);
+    }
+
+    static Report of(long seed, FlowCheck.Totals run) {
+        return new Report(
+                seed,
+                run.groups(),
+                run.steps(),
+                Duration.ofNanos(run.nanos()),
+                run.answered(),
+                run.refused(),
+                run.unknown(),
+                run.leaders(),
+                0,
+                0,
+                1,
+                run.digest());
     }
 
     static Report of(long seed, Simulation simulation, long digest) {

@@ -1,5 +1,7 @@
 package io.murmuration.testkit.sim;
 
+import io.murmuration.testkit.sim.flow.FlowCheck;
+import io.murmuration.testkit.sim.flow.FlowCounts;
 import io.murmuration.testkit.sim.node.Trace;
 import io.murmuration.testkit.sim.scenario.Registers;
 import io.murmuration.testkit.sim.shards.Accounts;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -36,6 +39,9 @@ final class Simulate implements Callable<Integer> {
     /** The options that do not affect what a seed does. */
     private static final Set<String> RANGE_OPTIONS = Set.of("--seeds", "--threads");
 
+    /** The options that leave the faults, the load and the cluster to the seed, as a {@link FlowCheck} needs. */
+    private static final Set<String> SEED_OPTIONS = Set.of("--seed", "--seeds", "--threads", "--trace", "--machine");
+
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli before call()
     private CommandSpec spec;
@@ -57,6 +63,7 @@ final class Simulate implements Callable<Integer> {
                     + " SHARDED_TABLES, FEED with projections, SHARDED_FEED, DICE with random folds, SHARDED_DICE,"
                     + " LEDGER with atomic commands and partitions, SHARDED_LEDGER,"
                     + " ARCHIVE with a continuous backup and restores to random times,"
+                    + " SICK_MEMBER and PASSING_PEAK, which check flow control and choose their own settings,"
                     + " or ALL, of which every third seed is sharded"
                     + " (default: MIXED, one of the first two or DICE for each seed).")
     private BuiltInMachine machine = BuiltInMachine.MIXED;
@@ -111,6 +118,9 @@ final class Simulate implements Callable<Integer> {
     /** What the seeds of {@code ARCHIVE} have exercised so far. */
     final ArchiveCounts archive = new ArchiveCounts();
 
+    /** What the checks of flow control have exercised so far. */
+    final FlowCounts flow = new FlowCounts();
+
     /**
      * Runs the command line and exits the process.
      *
@@ -133,6 +143,11 @@ final class Simulate implements Callable<Integer> {
                         : SimulatedCluster.of(Registers.machine()));
         if (machine == BuiltInMachine.ALL && groups != null) {
             throw new ParameterException(spec.commandLine(), "--groups does not apply to the sharded seeds of ALL.");
+        }
+        if (machine != BuiltInMachine.ALL && machine.flowCheck(0) != null && !seedChoosesAll()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    machine + " chooses its own settings. Use only --seed, --seeds, --threads and --trace.");
         }
         if (threads < 1) {
             throw new ParameterException(spec.commandLine(), "--threads takes at least 1, not " + threads + ".");
@@ -171,13 +186,12 @@ final class Simulate implements Callable<Integer> {
     }
 
     private int one(long chosen) {
-        UnaryOperator<SimulatedCluster<?>> traced = cluster -> configured(
-                trace ? cluster.trace(line -> spec.commandLine().getOut().println(line)) : cluster);
+        Consumer<String> listener = trace ? spec.commandLine().getOut()::println : null;
         if (trace) {
             print(Trace.heading());
         }
         try {
-            print(machine.run(chosen, traced) + archiveLine());
+            print(run(chosen, listener, UnaryOperator.identity()) + countLines());
             return 0;
         } catch (Violation violation) {
             print(String.valueOf(violation.getMessage()));
@@ -193,7 +207,7 @@ final class Simulate implements Callable<Integer> {
         for (Violation violation : run.violations()) {
             print(String.valueOf(violation.getMessage()));
         }
-        print(sum + archiveLine());
+        print(sum + countLines());
         if (run.violations().isEmpty() && !sum.total().unevaluatedChecks().isEmpty()) {
             print(String.valueOf(
                     UnevaluatedChecks.violation(from, to, sum.total()).getMessage()));
@@ -210,7 +224,7 @@ final class Simulate implements Callable<Integer> {
     /** The same, with listeners that {@code observed} adds. */
     Report run(long chosen, UnaryOperator<SimulatedCluster<?>> observed) {
         try {
-            return machine.run(chosen, cluster -> observed.apply(configured(cluster)));
+            return run(chosen, null, observed);
         } catch (Violation violation) {
             throw new Violation(violation.invariant(), violation.getMessage() + reproduction(chosen), violation);
         } catch (RuntimeException broken) {
@@ -218,8 +232,23 @@ final class Simulate implements Callable<Integer> {
         }
     }
 
-    private String archiveLine() {
-        return machine == BuiltInMachine.ARCHIVE ? System.lineSeparator() + archive : "";
+    private Report run(long chosen, @Nullable Consumer<String> listener, UnaryOperator<SimulatedCluster<?>> observed) {
+        FlowCheck check = seedChoosesAll() ? machine.flowCheck(chosen) : null;
+        if (check != null) {
+            return Report.of(chosen, check.run(chosen, listener, flow));
+        }
+        return machine.run(
+                chosen, cluster -> observed.apply(configured(listener == null ? cluster : cluster.trace(listener))));
+    }
+
+    private boolean seedChoosesAll() {
+        return spec.commandLine().getParseResult().matchedOptionsSet().stream()
+                .allMatch(option -> SEED_OPTIONS.contains(option.longestName()));
+    }
+
+    private String countLines() {
+        return (machine == BuiltInMachine.ARCHIVE ? System.lineSeparator() + archive : "")
+                + (flow.all().isEmpty() ? "" : System.lineSeparator() + flow);
     }
 
     private String reproduction(long chosen) {

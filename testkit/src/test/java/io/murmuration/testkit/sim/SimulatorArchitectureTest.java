@@ -49,6 +49,10 @@ final class SimulatorArchitectureTest {
                 .definedBy(SIM + ".scenario")
                 .layer("shards")
                 .definedBy(SIM + ".shards")
+                .layer("flow")
+                .definedBy(SIM + ".flow")
+                .whereLayer("flow")
+                .mayOnlyAccessLayers("vocabulary", "model", "profile", "node", "check", "engine")
                 .whereLayer("shards")
                 .mayOnlyAccessLayers(
                         "vocabulary",

@@ -302,8 +302,13 @@ public abstract class EngineGroup implements Environment {
 
     @Override
     public void works(SimNode node) {
-        if (workNanos > 0) {
-            workedNanos = worked() + workNanos;
+        works(node, workNanos);
+    }
+
+    /** Keeps a node's Machine busy for this much longer. */
+    public void works(SimNode node, long nanos) {
+        if (nanos > 0) {
+            workedNanos = worked() + nanos;
             workedStep = engine.steps();
             // The step's messages leave before the next step begins.
             engine.stalled().begin(node, ActorKind.MACHINE, now(), now() + workedNanos + 1);

@@ -40,6 +40,7 @@ public final class SimEngine {
     private final DiskLatency disks;
     private final long[] pausedUntil;
     private @Nullable Runnable rethrow;
+    private @Nullable SimNode stepping;
     private long now;
     private long order;
     private long steps;
@@ -117,6 +118,7 @@ public final class SimEngine {
             return;
         }
         steps++;
+        stepping = node;
         try {
             if (event.message() instanceof Event.ScheduledAction action) {
                 if (!action.what().isEmpty()) {
@@ -227,6 +229,11 @@ public final class SimEngine {
 
     public SimNetwork network() {
         return network;
+    }
+
+    /** The replica whose event is being handled. */
+    public SimNode stepping() {
+        return Objects.requireNonNull(stepping, "This step belongs to no node.");
     }
 
     public long steps() {

@@ -92,6 +92,10 @@ public enum Invariant {
     MEMORY_BOUNDED("A node's memory budget counts what its replicas hold, and they evict or refuse at its limits."),
     AVAILABLE("A caller that reaches a connected, caught-up majority is answered within 10 election timeouts."),
     NO_PLANNED_OUTAGE("Planned work delays no caller on a ready node by more than two election timeouts."),
+    NO_WORSE_THAN_STOPPED(
+            "With a slow minority or a stalling leader, callers get 0.9 of the answers that they get with it stopped."),
+    NO_LASTING_REFUSAL("Once the queue has drained after a fault or a peak, a load that fitted before is served."),
+    EXERCISED("A run brings about the situation that it is meant to check."),
     READINESS("A node that serves is ready despite shared faults, but not while it is cut off or catching up."),
 
     SAFE_STOP("ok-to-stop lets a leader stop only if another voter reaches a majority without it."),

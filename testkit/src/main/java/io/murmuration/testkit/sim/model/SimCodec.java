@@ -75,6 +75,9 @@ public final class SimCodec implements Codec {
         int bytes();
     }
 
+    /** A command of a built-in machine that has the run's {@linkplain #weigh weight}, whoever submits it. */
+    public interface Heavy {}
+
     public SimCodec(@Nullable Codec production, List<Class<?>> effects, boolean entities) {
         this.entities = entities;
         this.effects = effects;
@@ -288,7 +291,9 @@ public final class SimCodec implements Codec {
 
     private Encoded shared(Object value) {
         return replies.computeIfAbsent(value, reply -> {
-            Encoded small = numbered(reply, reply.getClass().getName());
+            String name = reply.getClass().getName();
+            Encoded small =
+                    numbered(reply, reply instanceof Heavy ? manifests.computeIfAbsent(name, this::weighed) : name);
             int size = realSize.applyAsInt(reply);
             return size > SentCommands.BYTES_MAX
                     ? new Encoded(0, small.manifest(), Arrays.copyOf(small.bytes(), size))

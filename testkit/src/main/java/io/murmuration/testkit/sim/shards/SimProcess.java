@@ -7,8 +7,8 @@ import io.murmuration.sharding.node.ClusterView;
 import io.murmuration.sharding.node.NodeContext;
 import io.murmuration.sharding.routing.Scheduler;
 import io.murmuration.sharding.service.RoutedService;
+import io.murmuration.testkit.sim.engine.ProcessScheduler;
 import io.murmuration.testkit.sim.engine.SimEngine;
-import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimGroupHost;
 import io.murmuration.testkit.sim.node.SimHost;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.helpers.NOPLogger;
@@ -156,41 +155,6 @@ final class SimProcess implements ClusterView {
     }
 
     Scheduler scheduler() {
-        return new ProcessScheduler();
-    }
-
-    /** Its tasks end with the process that created it. */
-    private final class ProcessScheduler implements Scheduler {
-        private final long process = host.process();
-
-        @Override
-        public long nanos() {
-            return first().nanos();
-        }
-
-        @Override
-        public long millis() {
-            return first().millis();
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            if (host.process() == process) {
-                first().environment().complete(first(), task);
-            }
-        }
-
-        @Override
-        public Runnable schedule(long delayNanos, Runnable task) {
-            AtomicBoolean cancelled = new AtomicBoolean();
-            if (host.process() == process) {
-                engine.later(first(), ActorKind.CALLER, Math.max(0, delayNanos), "", () -> {
-                    if (!cancelled.get()) {
-                        task.run();
-                    }
-                });
-            }
-            return () -> cancelled.set(true);
-        }
+        return new ProcessScheduler(engine, host);
     }
 }
