@@ -124,7 +124,8 @@ final class RemoteCommandTest {
         serve("services", 200, "{\"services\": [{\"service\": \"s\"}]}");
         serve("services/s", 200, """
                 {"service": "s", "balanced": false, "why": "n2 is down.", "shards": [],
-                 "nodes": [{"name": "n2", "zone": "", "state": "DEAD", "replicas": 7, "leaders": 0}],
+                 "nodes": [{"name": "n2", "zone": "", "state": "DEAD", "replicas": 7, "leaders": 0},
+                           {"name": "n3", "zone": "", "state": "UP", "replicas": 7, "leaders": 0, "unfitToLead": true}],
                  "moves": [{"group": "s-0-of-1", "kind": "REPAIR", "from": null, "to": "n3",
                             "started": "2026-01-01T00:00:00.123Z", "failure": "The disk is full."}]}""");
 
@@ -134,6 +135,7 @@ final class RemoteCommandTest {
         assertThat(run.out().replaceAll(" +", " "))
                 .contains(
                         "n2 - dead 7 0",
+                        "n3 is unfit to lead.",
                         "s-0-of-1 repair - n3 2026-01-01T00:00:00Z",
                         "The disk is full.",
                         "s is not balanced. n2 is down.");

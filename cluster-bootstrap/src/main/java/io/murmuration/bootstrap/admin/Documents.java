@@ -159,7 +159,7 @@ final class Documents {
 
     private static ServicePlacement.Node node(Placement.Node node) {
         return new ServicePlacement.Node(
-                node.name(), node.zone(), node.state().name(), node.replicas(), node.leaders());
+                node.name(), node.zone(), node.state().name(), node.replicas(), node.leaders(), node.unfitToLead());
     }
 
     private static ServicePlacement.Move move(Placement.Move move) {

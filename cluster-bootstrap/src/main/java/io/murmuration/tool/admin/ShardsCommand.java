@@ -108,6 +108,11 @@ public final class ShardsCommand extends RemoteCommand {
             String state = node.state().toLowerCase(Locale.ROOT);
             return Output.row(node.name(), node.zone(), state, node.replicas(), node.leaders());
         });
+        for (ServicePlacement.Node node : placement.nodes()) {
+            if (Boolean.TRUE.equals(node.unfitToLead())) {
+                output.line("%s is unfit to lead. Run \"murmuration explain\" with its URL to see why.", node.name());
+            }
+        }
         if (each) {
             table(
                     "SHARD GROUP LEADER VOTERS",

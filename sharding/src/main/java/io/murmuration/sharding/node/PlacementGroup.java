@@ -9,6 +9,7 @@ import io.murmuration.machine.internal.Partitions;
 import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.placement.Move;
+import io.murmuration.sharding.placement.MoveHistory;
 import io.murmuration.sharding.placement.PlacementCommand.ConfirmMove;
 import io.murmuration.sharding.placement.PlacementCommand.MoveRequested;
 import io.murmuration.sharding.placement.PlacementCommand.Outcome;
@@ -16,7 +17,6 @@ import io.murmuration.sharding.placement.PlacementEffect.ComputePlan;
 import io.murmuration.sharding.placement.PlacementEffect.RequestMove;
 import io.murmuration.sharding.placement.PlacementMachine;
 import io.murmuration.sharding.placement.PlacementMap;
-import io.murmuration.sharding.placement.Planning;
 import io.murmuration.sharding.placement.ReadMap;
 import io.murmuration.sharding.placement.ServiceIdentity;
 import io.murmuration.sharding.placement.ShardEntry;
@@ -48,6 +48,7 @@ final class PlacementGroup {
     private final Executor blocking;
     private final Logger log;
     private final GroupSlot slot;
+    private final MoveHistory history = new MoveHistory();
     private final AtomicReference<PlacementMap> copy = new AtomicReference<>(PlacementMap.EMPTY);
 
     PlacementGroup(NodeContext context, ShardedGroup<?> definition, IntFunction<GroupSlot> shards) {
@@ -133,7 +134,14 @@ final class PlacementGroup {
     private CompletionStage<?> plan() {
         Replica<?> replica = Objects.requireNonNull(slot.replica(), "The placement group has stopped on this node.");
         return replica.readLocal(PlacementMap.class::cast)
-                .thenApplyAsync(map -> Planning.plan(map.value(), settings.bytes(), settings.repairs()), blocking);
+                .thenApplyAsync(map -> history.plan(map.value(), settings.bytes(), settings.repairs()), blocking)
+                .thenCompose(next -> {
+                    CompletionStage<?> applied = CompletableFuture.completedFuture(null);
+                    for (Command<?> command : next.first()) {
+                        applied = applied.thenCompose(previous -> ask(command, REQUEST_TIMEOUT));
+                    }
+                    return applied.thenApply(all -> next.plan());
+                });
     }
 
     private CompletionStage<?> move(RequestMove effect) {

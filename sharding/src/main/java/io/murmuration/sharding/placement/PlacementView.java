@@ -91,7 +91,8 @@ public final class PlacementView {
                         node.profile().zone(),
                         state(node, occupied.contains(node.name())),
                         replicas.getOrDefault(node.name(), 0),
-                        leaders.getOrDefault(node.name(), 0)))
+                        leaders.getOrDefault(node.name(), 0),
+                        node.alive() && node.profile().avoidsLeadership()))
                 .toList();
     }
 

@@ -159,6 +159,12 @@ public final class Planning {
         return new Proposal(shard.number(), shard.voters(), step.kind(), step.from(), step.to());
     }
 
+    /** Whether a node's replicas count as lost. */
+    static boolean isDead(PlacementMap map, String name) {
+        NodeEntry node = map.nodes().get(name);
+        return node != null && info(node).availability() == Availability.DEAD;
+    }
+
     private static NodeInfo info(NodeEntry node) {
         Availability availability = switch (node.health()) {
             case ALIVE -> node.hosts() ? Availability.UP : Availability.DRAINING;

@@ -149,6 +149,7 @@ final class Layout {
         replicaMoves++;
         if (to != null) {
             to.replicaMoves++;
+            to.refills |= kind == MoveKind.REPAIR;
             if (!shard.voters.contains(to)) {
                 shard.voters.add(to);
                 to.replicas++;

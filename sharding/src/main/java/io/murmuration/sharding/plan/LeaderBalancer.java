@@ -12,12 +12,9 @@ final class LeaderBalancer extends Balancer {
 
     static LeaderBalancer of(Layout layout) {
         List<Node> nodes = new ArrayList<>(layout.up);
-        nodes.removeIf(node -> !node.mayLead());
+        // A refill keeps the node's disk and heap busy, which would delay the commands that it leads.
+        nodes.removeIf(node -> !node.mayLead() || node.refills);
         for (Shard shard : layout.shards) {
-            if (shard.problem == Problem.LOST_DISK) {
-                // A refill keeps the node's disk and heap busy, which would delay the commands that it leads.
-                nodes.removeIf(shard::lostDisk);
-            }
             Node leader = shard.leader;
             if (leader != null && shard.problem != Problem.NO_QUORUM) {
                 if (leader.isDraining()) {

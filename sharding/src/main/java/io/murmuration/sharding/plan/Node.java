@@ -20,6 +20,8 @@ final class Node {
     int replicas;
     int leaders;
     int replicaMoves;
+    /** Whether one of its lost replicas is being refilled. */
+    boolean refills;
 
     Node(NodeInfo info, Zone zone) {
         this.name = info.name();

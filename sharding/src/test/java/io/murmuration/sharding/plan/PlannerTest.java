@@ -159,6 +159,15 @@ class PlannerTest {
     }
 
     @Test
+    void aLostReplicaThatIsNotBeingRefilledDoesNotKeepItsNodeFromLeadingOthers() {
+        List<ShardInfo> shards = new ArrayList<>(shards("a b c", "a b c", "b a c", "b a c"));
+        shards.set(3, new ShardInfo(3, List.of("b", "a", "c"), "b", Set.of("c"), Set.of(), null, true));
+
+        assertThat(Planner.plan(3, nodes("a b c"), shards, AMPLE).steps())
+                .containsExactly(new Step(0, LEADER, "a", "c"));
+    }
+
+    @Test
     void takesLeadershipsOffADrainingNodeAheadOfItsReplicas() {
         assertThat(Planner.plan(2, nodes("a:DRAINING b c"), shards("a b", "a c"), new Limits(1, 1, 1))
                         .steps())

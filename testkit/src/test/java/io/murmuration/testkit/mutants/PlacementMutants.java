@@ -5,6 +5,8 @@ import java.util.List;
 /** Bugs in groups whose replicas an application moves between nodes. */
 final class PlacementMutants {
     private static final String PLACED = "io.murmuration.core.bootstrap.PlacedBootstrapTest#";
+    private static final String HISTORY = "sharding/placement/MoveHistory.java";
+    private static final String MOVES = "io.murmuration.sharding.placement.MoveHistoryTest#";
 
     private PlacementMutants() {}
 
@@ -23,9 +25,22 @@ final class PlacementMutants {
                                 "!members.voters().isEmpty()")
                         .caughtByUnitTest("io.murmuration.testkit.sim.shards.StaleRemovalTest#neverAddsAVoter"),
                 Mutant.of("node leads during its refill", "placement", "its pauses delay commands")
-                        .patch("sharding/plan/LeaderBalancer.java", "nodes.removeIf(shard::lostDisk);", "")
+                        .patch("sharding/plan/LeaderBalancer.java", " || node.refills", "")
                         .caughtByUnitTest("io.murmuration.sharding.plan.PlannerTest"
                                 + "#givesNoLeadershipToANodeUntilAllItsReplicasAreRefilled"),
+                Mutant.of("balancer ignores a stall", "placement", "a slow node gets its shards back at once")
+                        .patch("sharding/node/ServiceNode.java", "!context.groups().isFitToLead()", "false")
+                        .caughtByUnitTest(
+                                "io.murmuration.testkit.sim.shards.SlowNodeTest#thePlacementNamesItUntilItRestarts"),
+                Mutant.of("repair waits for balancing", "placement", "a shard stays short of a replica")
+                        .patch(HISTORY, "first = makeWay(balancing, waiting);", "")
+                        .caughtByUnitTest(MOVES + "aRepairEndsATransferOfItsShardAndTheBackoffOfOne"),
+                Mutant.of("failed repair loses its backoff", "placement", "it is repeated without a pause")
+                        .patch(HISTORY, "proposed.put(move.shard(), move)", "proposed.clear()")
+                        .caughtByUnitTest(MOVES + "aFailedRepairKeepsItsBackoff"),
+                Mutant.of("shards try a dead target in turn", "placement", "each of them backs off")
+                        .patch(HISTORY, "Planning.plan(withFailedTransfers(map), ", "Planning.plan(map, ")
+                        .caughtByUnitTest(MOVES + "noOtherShardTriesTheTargetOfAFailedTransfer"),
                 Mutant.of("removed replica asks only former peers", "thesis 4.2.3", "its data is never erased")
                         .patch("core/bootstrap/PeerMonitor.java", "nodes.addAll(rotation.next(contacts));", "")
                         .caughtByUnitTest("io.murmuration.core.bootstrap.PeerMonitorTest"

@@ -46,7 +46,16 @@ public interface ServiceDocuments {
                     : Partitions.ofGroup(shards.get(0).group());
         }
 
-        public record Node(String name, String zone, String state, int replicas, int leaders) {}
+        /** Releases up to 0.5.0 do not report {@code unfitToLead}. */
+        public record Node(
+                String name,
+                String zone,
+                String state,
+                int replicas,
+                int leaders,
+
+                @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+                Boolean unfitToLead) {}
 
         public record Move(
                 String group,

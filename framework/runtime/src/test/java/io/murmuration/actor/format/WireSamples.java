@@ -215,6 +215,9 @@ public final class WireSamples {
         bodies.put("HeartbeatReply healthy", new ElectionRpc.HeartbeatReply(4, 1000, last, 16, true, 100));
         bodies.put("HeartbeatReply dozing", new ElectionRpc.HeartbeatReply(4, 1000, last, 17, true, 0, true));
         bodies.put("HeartbeatReply ill", new ElectionRpc.HeartbeatReply(4, 1000, last, 0, false, 0));
+        bodies.put(
+                "HeartbeatReply unfit",
+                new ElectionRpc.HeartbeatReply(4, 1000, last, 16, true, ElectionRpc.HeartbeatReply.UNFIT));
         bodies.put("CampaignNow", new ElectionRpc.CampaignNow(4, 1000));
         bodies.put("AppendEntries of every payload", new LogRpc.AppendEntries(3, 9, last, baseEntries(), 15));
         bodies.put("AppendEntries of level 3", new LogRpc.AppendEntries(3, 9, last, managedEntries(), 15));

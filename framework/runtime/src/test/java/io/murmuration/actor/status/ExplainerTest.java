@@ -17,6 +17,7 @@ import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.time.Fitness;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -522,6 +523,21 @@ class ExplainerTest {
                 .map(send -> ((Effect.Send) send).rpc())
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    void saysWhyTheNodeIsUnfitToLeadWithoutAFinding() {
+        Situation situation = Situation.leading();
+        Fitness fitness = new Fitness();
+        situation.election.shareFitness(fitness);
+        fitness.stalled("another group", "its disk stalled", T.toNanos(), situation.now);
+
+        Explanation explanation = Explainer.explain(situation.replies());
+
+        assertThat(explanation.summary())
+                .endsWith("n1 is unfit to lead, because its disk stalled while it led (it is tried again in 30 s, or"
+                        + " after a restart).");
+        assertThat(explanation.findings()).isEmpty();
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.murmuration.core.apply.schema.SchemaFinding;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.time.Fitness;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -144,6 +145,19 @@ final class RollingDeploymentTest {
         add();
         deploy(next, third);
         assertThat(countOn(third)).isEqualTo(new Count(3, place == Place.ENTITY ? "New" : BASE));
+    }
+
+    @Test
+    void aNewReleaseGivesWayToAVoterThatIsFitToLead() {
+        begin(writing(BASE), writing("Next"));
+        Fitness stalled = new Fitness();
+        stalled.stalled("another group", "its disk stalled", MixedReleases.T.toNanos(), second.nanos());
+        second.election().shareFitness(stalled);
+        group.pass(500);
+
+        add();
+
+        assertThat(group.leader()).isEqualTo(third);
     }
 
     @Test
