@@ -145,9 +145,10 @@ public abstract class EngineGroup implements Environment {
         return profile.memoryBytesMax();
     }
 
+    /** A refill under load is owed only if its entries fit, so the operator raises the limit after the faults. */
     @Override
     public long logDiskBytesMax() {
-        return journal().diskBytes();
+        return Math.max(journal().diskBytes(), engine.isCalm() ? 2L << 30 : 0);
     }
 
     /** Refused data stays refused, so the budget grows when the faults end. */
