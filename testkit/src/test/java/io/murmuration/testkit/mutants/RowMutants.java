@@ -78,6 +78,9 @@ final class RowMutants {
                                 "scanAllAt = Deadline.earlier(scanAllAt, time);",
                                 "")
                         .caughtByUnitTest(ON_DISK + "failingEffectsStayOnDiskAndHoldUpNoOthers"),
+                Mutant.of("idle destination keeps its window", SOURCE, "one fan-out slows all later effects")
+                        .patch("core/apply/leader/DeliveryWindow.java", "each.keys + each.failing == 0", "false")
+                        .caughtByUnitTest(ON_DISK + "aDestinationWithoutEffectsLeavesItsPartOfTheWindowToTheOthers"),
                 Mutant.of("parked timer row not found again", SOURCE, "a timer never fires")
                         .patch("core/apply/leader/ResumeSchedule.java", "scansAgain |= !queues.contains(queue);", "")
                         .caughtByUnitTest(ON_DISK + "timersThatAreParkedForManyKeysAllFire"));

@@ -277,6 +277,23 @@ final class LogCatchUpTest {
     }
 
     @Test
+    void aFollowerThatReturnsOverASlowerLinkGetsNoLongQueue() {
+        link.bytesPerSecond = 10_000_000;
+        Pair pair = new Pair(2_500, 2_000);
+        link.runUntil(() -> link.carried > 2_000_000);
+        pair.down = true;
+        long returnsAt = link.now + 2 * T;
+        link.runUntil(() -> link.now > returnsAt);
+
+        pair.down = false;
+        link.bytesPerSecond = 100_000;
+        link.longestQueue = 0;
+        link.runUntil(pair::caughtUp);
+
+        assertThat(link.longestQueue).isLessThan(T);
+    }
+
+    @Test
     void aLostLastMessageIsSentAgainWithinATimeout() {
         Pair pair = new Pair(1, 10);
         link.runUntil(pair::caughtUp);

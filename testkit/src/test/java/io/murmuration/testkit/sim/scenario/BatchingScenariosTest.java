@@ -79,6 +79,24 @@ final class BatchingScenariosTest {
     }
 
     @Test
+    void aSingleCommandOfAnIdleGroupDoesNotWaitForBusyGroups() {
+        start(5, NEAR);
+        Shard idle = shards.get(4);
+        shards = shards.subList(0, 4);
+        long alone = run(8, 50 * MILLI).getMax();
+
+        List<SimCall> calls = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            engine.later(COMMANDS / 4 * BUSY + 300 * MICRO * i, "", () -> calls.add(idle.ask()));
+            run(COMMANDS / 2, BUSY);
+        }
+
+        assertThat(calls.stream().map(call -> call.endedAt - call.calledAt))
+                .hasSize(4)
+                .allMatch(nanos -> nanos > 0 && nanos < 1.1 * alone);
+    }
+
+    @Test
     void distantGroupsDoNotWaitForEachOther() {
         start(4, 10 * MILLI);
         double alone = run(8, 50 * MILLI).getAverage();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the effect keys that a leader tracks in the heap while its effects are on disk, and finds the others again by
- * scanning all keys in a circle. Each destination, which is a receiver or a type of effect, has its own part of the
+ * scanning all keys in a circle. Each receiver or type that has effects is a destination, with its own part of the
  * window, and another for its effects that fail. So none can keep the others out. Not thread-safe.
  */
 final class DeliveryWindow {
