@@ -291,13 +291,16 @@ final class WaitingTest {
         failure(on(remote).await(new Count(prefix), count -> true, LONG))
                 .isInstanceOf(NotAppliedException.Overloaded.class)
                 .hasMessageContaining("murmuration.waiters.max (50)");
+        // If the node has other groups, this one leaves a reserve to them.
+        int held = NodeMetrics.of((remote ? other : member).system()).waiters().get();
+        assertThat(held).isBetween(WAITERS_MAX - (WAITERS_MAX + 3) / 4, WAITERS_MAX);
         waits.get(0).cancel(false);
-        awaitWaiters(remote ? other : member, WAITERS_MAX - 1);
+        awaitWaiters(remote ? other : member, held - 1);
         CompletableFuture<Integer> admitted = parked(on(remote), prefix, 1);
         post(prefix);
 
         assertThat(result(admitted)).isEqualTo(1);
-        waits.subList(1, WAITERS_MAX).forEach(wait -> assertThat(result(wait)).isEqualTo(1));
+        waits.subList(1, held).forEach(wait -> assertThat(result(wait)).isEqualTo(1));
     }
 
     @ParameterizedTest

@@ -117,6 +117,8 @@ public interface GroupClient {
      * <p>A replica answers from its local state. A remote client sends queries to the members in turn, and tries
      * another member if one refuses or does not respond.
      *
+     * <p>Cancelling the stage's {@code toCompletableFuture()} keeps a query that is still queued from running.
+     *
      * @param query the query; its class must be registered with {@code StateMachine.Builder.answering}
      * @param <R> the type of the reply
      * @return the reply. Fails with {@link NotAppliedException.NoLeader} if no member could answer in time, with

@@ -18,7 +18,7 @@ public abstract sealed class NotAppliedException extends MurmurationException {
         super(message);
     }
 
-    /** A queue or the log is full. Retry after {@link #retryAfter}. */
+    /** Time, memory or another resource is short for now. The message names it. Retry after {@link #retryAfter}. */
     public static final class Overloaded extends NotAppliedException {
         private static final long serialVersionUID = 1L;
 
@@ -36,9 +36,10 @@ public abstract sealed class NotAppliedException extends MurmurationException {
         }
 
         /**
-         * Returns the suggested delay before a retry. It starts at a tenth of the election timeout and doubles, up to
-         * the election timeout, each time the leader refuses again without having answered anything in between. No
-         * capacity is reserved for the retry, so add jitter if there are many callers.
+         * Returns the suggested delay before a retry, which fits the shortage. It is at most an election timeout for a
+         * full queue or log, a second for a full backlog of effects, and ten seconds if an operator usually has to act.
+         * For idempotency keys, it lasts until the oldest one expires, but at most an hour. No capacity is reserved for
+         * the retry, so add jitter if there are many callers.
          *
          * @return a positive duration
          */

@@ -43,7 +43,7 @@ final class PageRead<R> {
     private final List<CompletableFuture<?>> inFlight = new ArrayList<>();
     private int asked;
 
-    /** If it {@code waits}, its requests outlast restarts and moves like any wait, and end when it is cancelled. */
+    /** If it {@code waits}, its requests outlast restarts and moves like any wait. */
     PageRead(ShardedPages service, Query<R> query, Supplier<Duration> left, boolean waits) {
         this.service = service;
         this.query = query;
@@ -184,8 +184,7 @@ final class PageRead<R> {
         GroupSlot slot = service.slots().get(shard);
         CompletableFuture<T> reply = waits
                 ? slot.await(timeout, (client, rest) -> client.await(request, any -> true, rest))
-                : slot.<T>call(timeout, (client, rest) -> client.query(request, rest))
-                        .toCompletableFuture();
+                : slot.query(request, timeout);
         synchronized (this) {
             inFlight.add(reply);
         }
@@ -218,7 +217,7 @@ final class PageRead<R> {
     private void cancelIfEnded() {
         List<CompletableFuture<?>> open;
         synchronized (this) {
-            open = waits && result.isDone() ? List.copyOf(inFlight) : List.of();
+            open = result.isDone() ? List.copyOf(inFlight) : List.of();
         }
         open.forEach(request -> request.cancel(false));
     }

@@ -3,6 +3,7 @@ package io.murmuration.sharding.page;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Versioned;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.ClientDetails;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.ValueCodec;
@@ -41,6 +42,12 @@ public record ShardedPages(
         return partition == null
                 ? IntStream.range(0, slots.size()).toArray()
                 : new int[] {definition.shardOf(partition)};
+    }
+
+    /** The shard that holds all of a query's page, or {@link ClientDetails#ALL_SHARDS}. */
+    public int onlyShardOf(Query<?> query) {
+        int[] shards = shardsOf(query);
+        return shards.length == 1 ? shards[0] : ClientDetails.ALL_SHARDS;
     }
 
     /** Like {@link io.murmuration.GroupClient#query}. */

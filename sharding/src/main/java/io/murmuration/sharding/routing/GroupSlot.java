@@ -9,6 +9,7 @@ import io.murmuration.Membership;
 import io.murmuration.Murmuration;
 import io.murmuration.RemoteClient;
 import io.murmuration.Replica;
+import io.murmuration.machine.Query;
 import io.murmuration.spi.GroupHost;
 import java.time.Duration;
 import java.util.Collection;
@@ -70,6 +71,11 @@ public final class GroupSlot {
     public <R> CompletionStage<R> call(
             Duration timeout, BiFunction<GroupClient, Duration, CompletionStage<R>> request) {
         return routes.submit(timeout, false, request);
+    }
+
+    /** Makes a query like a {@link #call}. Cancelling the result keeps it from running. */
+    public <R> CompletableFuture<R> query(Query<R> query, Duration timeout) {
+        return routes.query(query, timeout);
     }
 
     /** Starts a wait like a {@link #call}. A switch repeats it on the new route, and cancelling the result ends it. */

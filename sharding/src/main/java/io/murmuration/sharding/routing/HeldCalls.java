@@ -1,6 +1,7 @@
 package io.murmuration.sharding.routing;
 
 import io.murmuration.NotAppliedException;
+import io.murmuration.machine.internal.RefusalCause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -75,8 +76,9 @@ final class HeldCalls {
 
     NotAppliedException full() {
         return new NotAppliedException.Overloaded(
-                CALLS_MAX + " requests are waiting while this node starts or stops its replica or client of group "
-                        + group + "; this one was not sent. Retry in " + RETRY_AFTER.toMillis() + " ms.",
+                RefusalCause.ROUTE_CHANGING.reason(CALLS_MAX
+                        + " requests are waiting while this node starts or stops its replica or client of group "
+                        + group + "; this one was not sent. Retry in " + RETRY_AFTER.toMillis() + " ms."),
                 RETRY_AFTER);
     }
 }

@@ -3,6 +3,7 @@ package io.murmuration.sharding.routing;
 import io.murmuration.GroupClient;
 import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
+import io.murmuration.machine.Query;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -57,7 +58,17 @@ final class RouteSwitch {
 
     <R> CompletionStage<R> submit(
             Duration timeout, boolean admin, BiFunction<GroupClient, Duration, CompletionStage<R>> request) {
-        RoutedCall<R> call = new RoutedCall<>(timeout, request, admin);
+        return submit(new RoutedCall<>(timeout, request, admin), timeout);
+    }
+
+    /** Only a query is cancelled with its result, because a switch must wait for a command that may take effect. */
+    <R> CompletableFuture<R> query(Query<R> query, Duration timeout) {
+        RoutedCall<R> call = new RoutedCall<>(timeout, (client, left) -> client.query(query, left), false);
+        call.cancellable = true;
+        return submit(call, timeout);
+    }
+
+    private <R> CompletableFuture<R> submit(RoutedCall<R> call, Duration timeout) {
         Route current = route;
         if (current != null && current.enter()) {
             call.send(current, timeout);
@@ -214,6 +225,7 @@ final class RouteSwitch {
         /** An admin request is idempotent and may take minutes, so a switch repeats it instead of waiting for it. */
         private final boolean admin;
 
+        private boolean cancellable;
         private int resubmissions;
         /** The failure of an interrupted admin request, which a later refusal must not hide. */
         private @Nullable Throwable unknown;
@@ -240,7 +252,7 @@ final class RouteSwitch {
         @Override
         public void release(Route next) {
             long left = remainingNanos();
-            if (left <= 0) {
+            if (left <= 0 || (cancellable && result.isDone())) {
                 fail(held.timedOut());
             } else if (next.enter()) {
                 send(next, Duration.ofNanos(left));
@@ -261,6 +273,10 @@ final class RouteSwitch {
                 entered.leave();
             }
             var unused = stage.whenComplete((reply, failure) -> ended(entered, reply, failure));
+            if (cancellable) {
+                CompletableFuture<R> sent = stage.toCompletableFuture();
+                unused = result.whenComplete((reply, failure) -> sent.cancel(false));
+            }
         }
 
         private void ended(Route used, R reply, @Nullable Throwable failure) {

@@ -149,6 +149,23 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
     }
 
     @Override
+    public Duration askTimeout() {
+        return askTimeout;
+    }
+
+    @Override
+    public int shardFor(Object request) {
+        try {
+            if (request instanceof Query<?> query) {
+                return pages.takes(query) ? pages.onlyShardOf(query) : definition.shardOf(query);
+            }
+            return definition.shardOf((Command<?>) request);
+        } catch (RuntimeException noKey) {
+            return ALL_SHARDS; // The call itself reports the cause.
+        }
+    }
+
+    @Override
     public boolean supports(Class<?> type) {
         return definition().machine().commands().contains(type)
                 || definition().machine().queries().contains(type);
@@ -251,7 +268,7 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
         } catch (RuntimeException noKey) {
             return unroutable(query, noKey);
         }
-        return node.explained(slots.get(shard).call(timeout, (client, left) -> client.query(query, left)));
+        return node.explained(slots.get(shard).query(query, timeout));
     }
 
     @Override
@@ -313,8 +330,7 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
     private <R> CompletionStage<ShardReplies<R>> queryEachShard(Query<R> query, Duration timeout) {
         requireValid(query, timeout);
         List<CompletableFuture<R>> replies = slots.stream()
-                .map(slot -> node.<R>explained(slot.call(timeout, (client, left) -> client.query(query, left)))
-                        .toCompletableFuture())
+                .map(slot -> node.explained(slot.query(query, timeout)).toCompletableFuture())
                 .toList();
         CompletableFuture<ShardReplies<R>> all = new CompletableFuture<>();
         AtomicInteger missing = new AtomicInteger(replies.size());
@@ -329,6 +345,7 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
                 }
             });
         }
+        var unused = all.whenComplete((value, failure) -> replies.forEach(reply -> reply.cancel(false)));
         return all;
     }
 

@@ -12,6 +12,13 @@ final class OverloadMutants {
 
     static List<Mutant> all() {
         return List.of(
+                Mutant.of("cancelled query is sent again", SOURCE, "members run queries that have no caller")
+                        .patch(
+                                "core/client/QueryTracker.java",
+                                "remove(asked);\n            for (String node",
+                                "for (String node")
+                        .caughtByUnitTest("io.murmuration.core.client.QueryTrackerTest#"
+                                + "aWithdrawnQueryIsCancelledWhereverItWasSentAndNeverSentAgain"),
                 Mutant.of("callers wait for a whole wave of timers", SOURCE, "no command is answered meanwhile")
                         .patch("core/log/Leader.java", "own && proposals.beginsWithOwn()", "false")
                         .caughtByUnitTest(PEAKS + "aWaveOfTimersTakesTurnsWithTheCallers"),

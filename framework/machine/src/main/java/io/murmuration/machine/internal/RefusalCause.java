@@ -2,6 +2,7 @@ package io.murmuration.machine.internal;
 
 import static java.util.regex.Pattern.quote;
 
+import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -14,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A new cause has no pattern. Its {@link #reason} begins with its name as a code, and the sentence after that may
  * change freely. The name is stored, so it must not change.
  *
- * <p>The causes with patterns are those that releases up to 0.5.0 send and recognize without a code, so their sentences
- * are a wire format. A code or pattern matches from the first character on, including the exception's class, so a text
- * that a key or another exception quotes has no effect.
+ * <p>The causes with patterns are those that releases up to 0.5.0 send without a code, so their sentences are a wire
+ * format. A code or pattern matches from the first character on, including the exception's class, so a text that a key
+ * or another exception quotes has no effect.
  */
 public enum RefusalCause {
     LIMIT_TOO_LOW(
@@ -43,11 +44,35 @@ public enum RefusalCause {
     UPGRADE_PENDING("\\S+, the leader of group \\S+, or another member cannot decode .* "
             + quote("Recording its caller also needs feature level 7.") + ".*"),
     NONE_SET_ASIDE(quote(Refusals.NONE_SET_ASIDE)),
+    KEYS_FULL(notApplied("the group retains [\\d,]+ idempotency keys and has no room")),
+    /** Also when parked timers wait for room in it. */
+    BACKLOG_FULL(notApplied("it emits an effect and "), "The sent command was not applied, because .*"),
+    NO_MEMORY_FOR_DATA(notApplied("the leader has no memory for what it adds")),
+    NO_DISK_SPACE(notApplied("(the group|group \\S+) has no disk space for ")),
+    STATE_NOT_UPGRADED(notApplied("it must follow the upgrade of the state")),
+    FOLD_UNFINISHED(notApplied("its fold has not returned on ")),
+    ROLLOUT_HELD(
+            "Stored values of .* may have fields that the leader's release would drop\\..*",
+            "The command's result uses .*, which the release on \\S+ lacks.*"),
+    LOG_FULL,
+    NO_MEMORY_FOR_REQUESTS,
+    WAITERS_FULL,
+    /** Too many calls are held while a node starts or stops its replica or client of a shard. */
+    ROUTE_CHANGING,
     REPLY_TOO_LARGE,
     /** A node creates no empty group beside a stored service of its name, or the reverse. */
     STORED_NAMESAKE,
     /** Any other failure, including those of the application and the codes of a later release. */
     OTHER;
+
+    /** The delay before a retry if the cause does not end by itself, or at an unknown time. */
+    public static final Duration LASTING_DELAY = Duration.ofSeconds(10);
+
+    private static final Pattern DELAY = Pattern.compile(" \\[retry-after-ms=(\\d{1,18})]$");
+    private static final long DELAY_MILLIS_MIN = 100;
+
+    /** An hour, because an operator may end a shortage long before it would end by itself. */
+    private static final long DELAY_MILLIS_MAX = 3_600_000;
 
     private static final Pattern BROKEN_INDEX = Pattern.compile(
             refused("(The index \\S+ is (not built correctly|not built, because|being built, but is blocked)|"
@@ -99,6 +124,31 @@ public enum RefusalCause {
                 .orElse(OTHER);
     }
 
+    /** Appends when the cause is expected to end, in a form that does not change with the sentences. */
+    public static String withDelay(String reason, long millis) {
+        return reason + " [retry-after-ms=" + Math.max(0, millis) + "]";
+    }
+
+    /**
+     * How long a caller should wait after a temporary refusal: until its cause is expected to end, or for a while if
+     * that usually takes an operator.
+     *
+     * @param otherwise the delay for a cause that ends as soon as other work completes
+     */
+    public static Duration retryAfter(String reason, Duration otherwise) {
+        return switch (of(reason)) {
+            case KEYS_FULL -> {
+                Matcher stated = DELAY.matcher(reason);
+                yield stated.find()
+                        ? Duration.ofMillis(
+                                Math.max(DELAY_MILLIS_MIN, Math.min(Long.parseLong(stated.group(1)), DELAY_MILLIS_MAX)))
+                        : LASTING_DELAY;
+            }
+            case NO_MEMORY_FOR_DATA, NO_DISK_SPACE, STATE_NOT_UPGRADED, FOLD_UNFINISHED, ROLLOUT_HELD -> LASTING_DELAY;
+            default -> isOfBrokenIndex(reason) ? LASTING_DELAY : otherwise;
+        };
+    }
+
     /** Whether a read has met an invalid index or a blocked build, so that waiting alone does not help. */
     public static boolean isOfBrokenIndex(@Nullable String failure) {
         return failure != null && BROKEN_INDEX.matcher(failure).matches();
@@ -122,6 +172,17 @@ public enum RefusalCause {
                     MALFORMED_PARTITION,
                     INVALID_BOUND -> true;
             case INDEX_NOT_READY,
+                    KEYS_FULL,
+                    BACKLOG_FULL,
+                    NO_MEMORY_FOR_DATA,
+                    NO_DISK_SPACE,
+                    STATE_NOT_UPGRADED,
+                    FOLD_UNFINISHED,
+                    ROLLOUT_HELD,
+                    LOG_FULL,
+                    NO_MEMORY_FOR_REQUESTS,
+                    WAITERS_FULL,
+                    ROUTE_CHANGING,
                     ROWS_NOT_SWEPT,
                     INDEX_MISMATCH,
                     INCOMPATIBLE_RELEASE,
@@ -131,6 +192,10 @@ public enum RefusalCause {
                     STORED_NAMESAKE,
                     OTHER -> false;
         };
+    }
+
+    private static String notApplied(String because) {
+        return "The command was not applied, because " + because + ".*";
     }
 
     private static String range(String remedy) {

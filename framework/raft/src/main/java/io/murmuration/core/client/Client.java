@@ -99,6 +99,13 @@ public final class Client {
         return proceed(now, out);
     }
 
+    /** Forgets a query without an outcome, and asks the nodes that have received it not to run it. */
+    public List<Effect> withdrawQuery(long number) {
+        List<Effect> out = new ArrayList<>(0);
+        queries().withdraw(number, out);
+        return out;
+    }
+
     /** Submits an admin request. */
     public List<Effect> order(Request request, AdminRequest adminRequest, long now) {
         List<Effect> out = new ArrayList<>(0);

@@ -59,7 +59,7 @@ final class CommandTracker {
     private int overloads;
 
     /** Whether the last refusal as overloaded was for disk space. */
-    private boolean diskFull;
+    private Failure shortage = Failure.OVERLOADED;
 
     CommandTracker(ClientSettings settings, LeaderSearch search, RandomGenerator random) {
         this.settings = settings;
@@ -325,7 +325,9 @@ final class CommandTracker {
         }
         if (refused.refusal() == ClientRpc.Refusal.OVERLOADED) {
             search.overloaded(from);
-            diskFull = refused.lacksDiskSpace();
+            shortage = refused.lacksDiskSpace()
+                    ? Failure.DISK_FULL
+                    : refused.hasFullLog() ? Failure.LOG_FULL : Failure.OVERLOADED;
             backoffUntil = now + Math.min(2 * settings.tNanos(), (settings.tNanos() / 5) << overloads);
             overloads = Math.min(overloads + 1, 5);
         } else {
@@ -407,10 +409,12 @@ final class CommandTracker {
         }
         if (command.refusal == ClientRpc.Refusal.OVERLOADED || backoffUntil != Deadline.NEVER) {
             Duration after = settings.retryAfter(overloads);
-            String sentence = diskFull
-                    ? ErrorMessages.noDiskSpace(group, search)
-                    : ErrorMessages.leaderOverloaded(group, request, search, now, after);
-            return new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after);
+            String sentence = switch (shortage) {
+                case DISK_FULL -> ErrorMessages.noDiskSpace(group, search);
+                case LOG_FULL -> ErrorMessages.logFull(group, search, after);
+                default -> ErrorMessages.leaderOverloaded(group, request, search, now, after);
+            };
+            return new Effect.Fail(request.number(), shortage, sentence, after);
         }
         if (command.sessionEnded != null && search.known()) {
             return new Effect.Fail(request.number(), Failure.SESSION_ENDED, command.sessionEnded);

@@ -86,7 +86,7 @@ public sealed interface Effect {
      * @param number the request
      * @param failure the kind of failure
      * @param sentence what happened and what to do
-     * @param retryAfter how long to wait before a retry; zero unless the failure is {@link Failure#OVERLOADED}
+     * @param retryAfter how long to wait before a retry; zero unless something is short
      */
     record Fail(long number, Failure failure, String sentence, Duration retryAfter) implements Effect {
         Fail(long number, Failure failure, String sentence) {

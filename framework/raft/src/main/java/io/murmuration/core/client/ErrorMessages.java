@@ -70,9 +70,16 @@ final class ErrorMessages {
                 why == null ? "none" : why);
     }
 
+    /** {@code RefusalCause} recognizes this text. */
     static String noDiskSpace(String group, LeaderSearch search) {
         return "The command was not applied, because group " + group + " has no disk space for its log (last refusal: "
                 + refusal(search) + "). Free or enlarge the data volumes of the members that report DISK_FULL.";
+    }
+
+    static String logFull(String group, LeaderSearch search, Duration after) {
+        return "The command was not applied, because the log of group " + group + " is full (last refusal: "
+                + refusal(search) + "). Its snapshots fail, or they or its folds do not keep up; explain() on the"
+                + " leader tells which. Retry in " + after.toMillis() + " ms or later.";
     }
 
     static String leaderOverloaded(String group, Request request, LeaderSearch search, long now, Duration after) {

@@ -6,6 +6,10 @@ package io.murmuration.core.client;
 public enum Failure {
     /** A limit was reached on this node or on the leader. */
     OVERLOADED,
+    /** The leader's log is at its limit until a snapshot or the fold frees a part. */
+    LOG_FULL,
+    /** The group has no disk space for its log. */
+    DISK_FULL,
     /** No leader accepted the request before its deadline. */
     NO_LEADER,
     /** The leader does not know the type of the command. */

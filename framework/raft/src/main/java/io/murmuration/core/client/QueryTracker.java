@@ -148,6 +148,17 @@ final class QueryTracker {
         count(asked, 1);
     }
 
+    /** If a cancellation is lost or overtakes its query, the query runs and its answer is ignored. */
+    void withdraw(long number, List<Effect> out) {
+        Asked asked = open.get(number);
+        if (asked != null) {
+            remove(asked);
+            for (String node : asked.asked) {
+                out.add(new Effect.SendQuery(node, ClientRpc.Query.cancelling(gatewayId, number)));
+            }
+        }
+    }
+
     private void count(Asked asked, int sign) {
         if (asked.hold == null) {
             bytes += (long) sign * asked.query.size();

@@ -727,8 +727,12 @@ final class Leader {
     }
 
     private Refused overload(UUID gatewayId, long batch, List<Long> sequences, long size, Moment at) {
-        return disks.explainsRefusal(proposals.queueBytes() + size, at.nanos())
-                ? Refused.forDiskSpace(gatewayId, batch, sequences)
+        long after = proposals.queueBytes() + size;
+        if (disks.explainsRefusal(after, at.nanos())) {
+            return Refused.forDiskSpace(gatewayId, batch, sequences);
+        }
+        return after <= Proposals.QUEUE_BYTES_MAX && state.limits().usage(after).isExceeded()
+                ? Refused.forFullLog(gatewayId, batch, sequences)
                 : new Refused(gatewayId, batch, sequences, Refusal.OVERLOADED, own(), true);
     }
 

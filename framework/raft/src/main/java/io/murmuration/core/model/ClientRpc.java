@@ -98,6 +98,16 @@ public sealed interface ClientRpc extends Rpc {
             return refusal == Refusal.OVERLOADED && "".equals(leader);
         }
 
+        /** The log has reached its limit. The lack of a name marks that. */
+        public static Refused forFullLog(UUID gatewayId, long batch, List<Long> sequences) {
+            return new Refused(gatewayId, batch, sequences, Refusal.OVERLOADED, null, true);
+        }
+
+        /** {@return whether this comes from {@link #forFullLog}} */
+        public boolean hasFullLog() {
+            return refusal == Refusal.OVERLOADED && leader == null && surely;
+        }
+
         /** Asks for the {@link Deadlines} of queued commands. It names no message, so an older Gateway ignores it. */
         public static Refused askingForDeadlines(UUID gatewayId, List<Long> sequences) {
             return new Refused(gatewayId, 0, sequences, Refusal.OVERLOADED, null, false);
@@ -253,7 +263,22 @@ public sealed interface ClientRpc extends Rpc {
      * @param id the Gateway's number for this query, the same in each retry
      * @param timeoutMillis the time left until the client's deadline
      */
-    record Query(UUID gatewayId, long id, Encoded query, long timeoutMillis) implements ClientRpc {}
+    record Query(UUID gatewayId, long id, Encoded query, long timeoutMillis) implements ClientRpc {
+        private static final Encoded NOTHING = new Encoded(0, "", new byte[0]);
+
+        /**
+         * Asks the node not to run the query with this id. A node of 0.5.0 drops it as a duplicate, or declines it
+         * because it cannot be decoded.
+         */
+        public static Query cancelling(UUID gatewayId, long id) {
+            return new Query(gatewayId, id, NOTHING, 0);
+        }
+
+        /** {@return whether this comes from {@link #cancelling}} */
+        public boolean isCancellation() {
+            return timeoutMillis == 0 && query.equals(NOTHING);
+        }
+    }
 
     /**
      * The response to a {@link Query}. From Gateway to Gateway.

@@ -85,8 +85,9 @@ final class WaiterTable {
                     true,
                     String.format(
                             Locale.ROOT,
-                            "This node has reached murmuration.waiters.max (%,d), so it cannot wait for a query of"
-                                    + " group %s. Retry later, cancel waits that are not needed, or raise the limit.",
+                            "This node has reached murmuration.waiters.max (%,d), or the group's share of it, so it"
+                                    + " cannot wait for a query of group %s. Retry later,"
+                                    + " cancel waits that are not needed, or raise the limit.",
                             settings.waitersMax(),
                             settings.group()));
             return;

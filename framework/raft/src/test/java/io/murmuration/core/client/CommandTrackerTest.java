@@ -14,6 +14,7 @@ import io.murmuration.core.model.ClientRpc.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Sessions, sequence numbers, batches and retries, one rule each (§8, thesis 6.3). */
@@ -433,6 +434,24 @@ class CommandTrackerTest {
         assertThat(fail.sentence()).contains("OVERLOADED from n2").contains("Retry in 500 ms");
         assertThat(fail.retryAfter()).isEqualTo(Driver.T);
         assertThat(copies).isBetween(4, 8);
+    }
+
+    @Test
+    void aCommandThatIsRefusedToTheEndNamesWhatTheLeaderLacks() {
+        assertThat(afterRefusalsNaming("n2").failure()).isEqualTo(Failure.OVERLOADED);
+        assertThat(afterRefusalsNaming("").failure()).isEqualTo(Failure.DISK_FULL);
+        assertThat(afterRefusalsNaming("").sentence())
+                .matches("The command was not applied, because group \\S+ has no disk space for .*");
+        assertThat(afterRefusalsNaming(null).failure()).isEqualTo(Failure.LOG_FULL);
+        assertThat(afterRefusalsNaming(null).sentence()).contains("is full", "snapshots");
+    }
+
+    private static Effect.Fail afterRefusalsNaming(@Nullable String leader) {
+        Driver driver = Driver.inSession();
+        driver.ask(millis(50));
+        driver.refuse("n2", driver.sent(Propose.class), Refusal.OVERLOADED, leader, true);
+        driver.pass(millis(50));
+        return driver.failed();
     }
 
     @Test

@@ -69,6 +69,23 @@ class QueryTrackerTest {
     }
 
     @Test
+    void aWithdrawnQueryIsCancelledWhereverItWasSentAndNeverSentAgain() {
+        long number = joined().ask(LONG);
+        pass(T);
+        List<String> asked = sent().stream().map(Effect.SendQuery::node).toList();
+
+        effects.addAll(client.withdrawQuery(number));
+
+        List<Effect.SendQuery> cancellations = sent();
+        assertThat(cancellations).map(Effect.SendQuery::node).hasSize(2).isEqualTo(asked);
+        assertThat(cancellations)
+                .allMatch(each -> each.rpc().isCancellation() && each.rpc().id() == number);
+        pass(LONG);
+        assertThat(effects).noneMatch(each -> each instanceof Effect.SendQuery || each instanceof Effect.Fail);
+        assertThat(client.withdrawQuery(number)).isEmpty();
+    }
+
+    @Test
     void aJoiningReplicaSendsItsQueriesToTheLeaderInsteadOfFormerMembers() {
         joined().ask(LONG);
         assertThat(one().node()).isIn(THREE);

@@ -268,9 +268,8 @@ class LogLeaderTest {
         log.lead(3, START);
 
         assertThat(fits).isEmpty();
-        assertThat(full)
-                .containsExactly(new Refused(Logs.GATEWAY_ID, 2, List.of(2L, 3L), Refusal.OVERLOADED, "l", true));
-        assertThat(open).containsExactly(new Refused(Logs.GATEWAY_ID, 5, List.of(), Refusal.OVERLOADED, "l", true));
+        assertThat(full).containsExactly(Refused.forFullLog(Logs.GATEWAY_ID, 2, List.of(2L, 3L)));
+        assertThat(open).containsExactly(Refused.forFullLog(Logs.GATEWAY_ID, 5, List.of()));
         assertThat(log.last()).isEqualTo(id(4, 3));
     }
 

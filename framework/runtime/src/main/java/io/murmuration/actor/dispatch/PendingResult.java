@@ -63,6 +63,20 @@ public final class PendingResult {
         return claimed.get();
     }
 
+    /** Whether the caller has cancelled or completed the stage itself. The result must still be claimed. */
+    public boolean isAbandoned() {
+        return future.isDone() && !claimed.get();
+    }
+
+    /** Runs the action, on the caller's thread, if the caller abandons the result. */
+    public void whenAbandoned(Runnable action) {
+        var unused = future.whenComplete((value, failure) -> {
+            if (!claimed.get()) {
+                action.run();
+            }
+        });
+    }
+
     /** The stage that the caller receives. {@code T} is the command's reply type or the read function's return type. */
     @SuppressWarnings("unchecked")
     public <T> CompletionStage<T> stage() {

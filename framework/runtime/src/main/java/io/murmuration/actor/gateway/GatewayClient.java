@@ -221,6 +221,11 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
     }
 
     @Override
+    public Duration askTimeout() {
+        return settings.askTimeout();
+    }
+
+    @Override
     public String node() {
         return settings.node();
     }

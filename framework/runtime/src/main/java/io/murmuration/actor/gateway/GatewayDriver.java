@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -336,12 +337,20 @@ public final class GatewayDriver implements ClientDriver.Host {
             effects = read.local() ? client.readLocal(request, now) : client.read(request, now);
         } else if (asked instanceof GatewayMessage.Query query) {
             queries.put(request.number(), query);
+            query.outcome()
+                    .whenAbandoned(() ->
+                            port.tell(new GatewayMessage.Task("query cancelled", () -> withdraw(request.number()))));
             effects = client.query(request, query.query(), now);
         } else {
             commands.put(request.number(), asked.outcome());
             effects = client.order(request, ((GatewayMessage.AdminCall) asked).adminRequest(), now);
         }
         driver.perform(effects);
+    }
+
+    private void withdraw(long query) {
+        driver.perform(client.withdrawQuery(query));
+        completions.decided(removeQuery(query), caller -> caller.fail(new CancellationException()));
     }
 
     private void onReadsDone(ReadsDone done) {
@@ -356,7 +365,11 @@ public final class GatewayDriver implements ClientDriver.Host {
      */
     private void serve(Wire wire, ClientRpc.Query query) {
         UUID known = driver.groupId();
-        if (remoteQueries == null || !replicaUp || known == null) {
+        if (query.isCancellation()) {
+            if (remoteQueries != null) {
+                remoteQueries.cancel(wire.from().node(), query);
+            }
+        } else if (remoteQueries == null || !replicaUp || known == null) {
             RemoteQueryHandler.refuse(node, toOtherGateway, wire, query, why);
         } else if (forwardsQueries(KeyedCommand.isKeyed(query.query()))) {
             RemoteQueryHandler.refuse(node, toOtherGateway, wire, query, NOT_CURRENT);
@@ -438,6 +451,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         long number = ++lastNumber;
         queries.put(number, read);
         PendingResult remote = new PendingResult();
+        read.outcome().whenAbandoned(() -> remote.stage().toCompletableFuture().cancel(false));
         remote.stage()
                 .whenComplete((reply, failure) -> port.tell(new GatewayMessage.Task("query forwarded", () -> {
                     PendingResult outcome = removeQuery(number);

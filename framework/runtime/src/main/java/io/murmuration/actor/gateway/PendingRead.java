@@ -10,6 +10,7 @@ import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.model.table.TableFailed;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -63,8 +64,12 @@ final class PendingRead {
         handedOver = activity;
     }
 
-    /** Runs the read, on the Machine's thread. If the function throws, only its caller fails. */
+    /** Runs the read on the Machine's thread, unless it is cancelled. If the function throws, only its caller fails. */
     void carryOut(ReadContext context, CompletionDispatcher completions, GatewayPort port) {
+        if (outcome().isAbandoned()) {
+            completions.decided(outcome(), caller -> caller.fail(new CancellationException()));
+            return;
+        }
         running = true;
         try {
             Object value = read.query().answer(context);

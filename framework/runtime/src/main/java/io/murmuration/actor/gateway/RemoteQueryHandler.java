@@ -49,8 +49,10 @@ final class RemoteQueryHandler {
     private final int replyBytesMax;
     private final MemoryPool.Account memory;
 
-    /** What each query counts in {@link #memory}. */
-    private final Map<QueryKey, Long> inFlight = new ConcurrentHashMap<>();
+    private final Map<QueryKey, Open> inFlight = new ConcurrentHashMap<>();
+
+    /** A query in flight, and what it counts in {@link #memory}. */
+    private record Open(PendingResult outcome, long bytes) {}
 
     /**
      * Identifies a query in flight, to drop duplicates: a client that knows only this node resends while it waits. A
@@ -115,8 +117,18 @@ final class RemoteQueryHandler {
             refuse(caller, Refusal.OVERLOADED, memory.pool().refuse());
         } else {
             memory.add(bytes);
-            inFlight.put(key, bytes);
-            decoder.execute(() -> read(key, caller, now, reader));
+            PendingResult outcome = new PendingResult();
+            outcome.releaseWith(() -> release(key));
+            inFlight.put(key, new Open(outcome, bytes));
+            decoder.execute(() -> read(key, caller, outcome, now, reader));
+        }
+    }
+
+    /** Keeps a query from running. It holds its memory until it has left the queue. */
+    void cancel(String client, ClientRpc.Query query) {
+        Open open = inFlight.get(new QueryKey(client, query.gatewayId(), query.id()));
+        if (open != null) {
+            open.outcome().stage().toCompletableFuture().cancel(false);
         }
     }
 
@@ -127,13 +139,18 @@ final class RemoteQueryHandler {
     }
 
     private void release(QueryKey key) {
-        Long bytes = inFlight.remove(key);
-        if (bytes != null) {
-            memory.add(-bytes);
+        Open open = inFlight.remove(key);
+        if (open != null) {
+            memory.add(-open.bytes());
         }
     }
 
-    private void read(QueryKey key, Caller caller, long now, BiConsumer<GatewayMessage.Read, Consumer<String>> reader) {
+    private void read(
+            QueryKey key,
+            Caller caller,
+            PendingResult outcome,
+            long now,
+            BiConsumer<GatewayMessage.Read, Consumer<String>> reader) {
         ClientRpc.Query query = caller.query();
         ReadHandler handler;
         try {
@@ -143,10 +160,10 @@ final class RemoteQueryHandler {
             send(caller, 0, new Reply.Declined(node + " cannot answer the query: " + QueryEvaluator.describe(unknown)));
             return;
         }
-        PendingResult outcome = new PendingResult();
         outcome.stage().whenComplete((result, failure) -> {
-            release(key);
-            answer(caller, result, failure);
+            if (!outcome.stage().toCompletableFuture().isCancelled()) {
+                answer(caller, result, failure);
+            }
         });
         long timeoutMillis = Math.min(Math.max(1, query.timeoutMillis()), TIMEOUT_MAX_MILLIS);
         GatewayMessage.Read read = new GatewayMessage.Read(

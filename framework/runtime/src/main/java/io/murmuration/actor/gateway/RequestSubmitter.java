@@ -29,6 +29,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.FromCaller;
 import io.murmuration.machine.internal.FromEntry;
+import io.murmuration.machine.internal.RefusalCause;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Locale;
@@ -368,8 +369,8 @@ public final class RequestSubmitter {
                 return refused(
                         requests,
                         new NotAppliedException.Overloaded(
-                                "This request was not sent to group " + group + ". "
-                                        + memory.pool().refuse(),
+                                RefusalCause.NO_MEMORY_FOR_REQUESTS.reason("This request was not sent to group " + group
+                                        + ". " + memory.pool().refuse()),
                                 settings.electionTimeout().dividedBy(10)));
             }
             memory.add(bytes);

@@ -10,6 +10,7 @@ import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.internal.FromEntry;
+import io.murmuration.machine.internal.RefusalCause;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.UUID;
@@ -50,8 +51,7 @@ final class ResultTranslator {
                             new NotAppliedException.KeyReused(
                                     aborted.why().replace(Reply.Aborted.FORMER_KEY_ADVICE, Reply.Aborted.KEY_ADVICE),
                                     index);
-                        case BACKLOG_FULL ->
-                            new NotAppliedException.Overloaded(Remedy.named(aborted.why(), group), BACKLOG_RETRY);
+                        case BACKLOG_FULL -> overloaded(Remedy.named(aborted.why(), group), BACKLOG_RETRY);
                     });
         } else if (answer.reply().equals(Reply.Unencodable.EVICTED)) {
             caller.fail(new OutcomeUnknownException.ReplyLost(
@@ -65,6 +65,10 @@ final class ResultTranslator {
             throw new IllegalStateException(
                     "The client core returned " + answer.reply() + ", which is not a command outcome.");
         }
+    }
+
+    private static NotAppliedException overloaded(String reason, Duration otherwise) {
+        return new NotAppliedException.Overloaded(reason, RefusalCause.retryAfter(reason, otherwise));
     }
 
     /** A rejection stays one if this node cannot decode its value. */
@@ -145,6 +149,9 @@ final class ResultTranslator {
                 : problem;
         return switch (fail.failure()) {
             case OVERLOADED -> new NotAppliedException.Overloaded(sentence, fail.retryAfter());
+            case LOG_FULL ->
+                new NotAppliedException.Overloaded(RefusalCause.LOG_FULL.reason(sentence), fail.retryAfter());
+            case DISK_FULL -> overloaded(sentence, fail.retryAfter());
             case SESSION_ENDED -> new NotAppliedException.SessionEnded(sentence);
             case NO_LEADER -> new NotAppliedException.NoLeader(sentence);
             case DECLINED -> new DeclinedException(sentence);

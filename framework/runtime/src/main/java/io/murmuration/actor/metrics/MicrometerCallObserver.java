@@ -5,7 +5,6 @@ import io.micrometer.observation.ObservationRegistry;
 import io.murmuration.spi.CallObserver;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -104,9 +103,7 @@ final class MicrometerCallObserver implements CallObserver {
     private void stop(Observation observation, @Nullable Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        String outcome = cause instanceof CancellationException
-                ? "cancelled"
-                : cause instanceof TimeoutException ? "timeout" : Metric.label(RequestOutcome.of(cause));
+        String outcome = cause instanceof TimeoutException ? "timeout" : Metric.label(RequestOutcome.of(cause));
         try {
             observation.lowCardinalityKeyValue("outcome", outcome);
             if (cause != null && !NO_ERRORS.contains(outcome)) {

@@ -2,6 +2,7 @@ package io.murmuration.actor.metrics;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /** How a request ended, named after the exception that its caller received. */
@@ -17,7 +18,9 @@ enum RequestOutcome {
     OVERLOADED,
     TOO_LARGE,
     UNSUPPORTED,
-    CLOSED;
+    CLOSED,
+    /** The caller has cancelled a query or a wait. */
+    CANCELLED;
 
     static RequestOutcome of(@Nullable Throwable failure) {
         if (failure == null) {
@@ -42,6 +45,8 @@ enum RequestOutcome {
             return UNSUPPORTED;
         } else if (failure instanceof NotAppliedException.Closed) {
             return CLOSED;
+        } else if (failure instanceof CancellationException) {
+            return CANCELLED;
         }
         return FAILED;
     }

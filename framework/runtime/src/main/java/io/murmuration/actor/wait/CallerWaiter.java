@@ -5,6 +5,7 @@ import io.murmuration.Versioned;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.core.wait.Answer;
 import io.murmuration.core.wait.Waiter;
+import io.murmuration.machine.internal.RefusalCause;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -134,7 +135,7 @@ final class CallerWaiter extends Waiter {
         String cause = driver.incompatibility();
         driver.runUserCode(() -> result.completeExceptionally(
                 overloaded
-                        ? new NotAppliedException.Overloaded(why, driver.retryAfter())
+                        ? new NotAppliedException.Overloaded(RefusalCause.WAITERS_FULL.reason(why), driver.retryAfter())
                         : new NotAppliedException.Closed(cause.isEmpty() ? why : cause)));
     }
 }

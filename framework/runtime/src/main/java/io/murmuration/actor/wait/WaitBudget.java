@@ -1,5 +1,6 @@
 package io.murmuration.actor.wait;
 
+import io.murmuration.machine.internal.FairShare;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -51,8 +52,15 @@ public final class WaitBudget {
         return bytesMax;
     }
 
-    boolean admit() {
-        return waiters.getAndUpdate(count -> count < waitersMax ? count + 1 : count) < waitersMax;
+    /** Admits a waiter of a group that has {@code own} already, on a node with this many groups. */
+    boolean admit(int own, int groups) {
+        for (int count = waiters.get(); ; count = waiters.get()) {
+            if (!FairShare.admits(waitersMax, waitersMax - count, own, groups - 1, groups - 1)) {
+                return false;
+            } else if (waiters.compareAndSet(count, count + 1)) {
+                return true;
+            }
+        }
     }
 
     void release() {

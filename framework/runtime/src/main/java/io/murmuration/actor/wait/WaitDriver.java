@@ -115,6 +115,7 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
     private final Waiters core;
     private final MemoryPool.Account memory;
     private final AtomicLong costNanos = new AtomicLong();
+    private int admitted;
     private boolean replicaUp;
     private boolean forwards;
     private boolean closed;
@@ -320,11 +321,14 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
 
     @Override
     public boolean admit() {
-        return context.budget().admit();
+        boolean admits = context.budget().admit(admitted, memory.pool().accounts());
+        admitted += admits ? 1 : 0;
+        return admits;
     }
 
     @Override
     public void release() {
+        admitted--;
         context.budget().release();
     }
 

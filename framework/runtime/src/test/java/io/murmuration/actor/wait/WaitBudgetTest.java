@@ -14,6 +14,18 @@ final class WaitBudgetTest {
     private final WaitBudget budget = new WaitBudget(2, 1, 5, new AtomicInteger());
 
     @Test
+    void theWaitersOfOneGroupLeaveRoomForThoseOfAnother() {
+        WaitBudget shared = new WaitBudget(80, 1, 1, new AtomicInteger());
+        int own = 0;
+        while (shared.admit(own, 2)) {
+            own++;
+        }
+        assertThat(own).isEqualTo(70);
+        assertThat(shared.admit(0, 2)).isTrue();
+        assertThat(shared.admit(1, 2)).isTrue();
+    }
+
+    @Test
     void busyGroupsShareThePercentageEqually() {
         long[] resumeAt = new long[10];
         int[] sweeps = new int[resumeAt.length];

@@ -101,6 +101,11 @@ public record LevelRules(int level, boolean standalone) {
         return level >= FeatureLevel.BOUNDED_REPLIES;
     }
 
+    /** Whether the refusal of a new idempotency key tells when the oldest one expires. */
+    public boolean statesKeyExpiry() {
+        return level >= FeatureLevel.BOUNDED_REPLIES;
+    }
+
     FoldRules ofFolds() {
         return new FoldRules(foldsAt(FeatureLevel.CHECKED_REPLAY), true, foldsAt(FeatureLevel.LOGGED_RESULTS));
     }

@@ -15,6 +15,7 @@ import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.IndexNotReady;
 import io.murmuration.machine.internal.InvalidKeys;
+import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.spi.EntityRefused;
@@ -80,7 +81,7 @@ final class Admission {
         ReplyCheck replies = new ReplyCheck(state, sent);
         BacklogCheck backlog = new BacklogCheck(state, sent);
         this.beforeFold = List.of(
-                (next, conditions) -> checkKey(next.keyed(), conditions.keyBytesMax()),
+                (next, conditions) -> checkKey(next, conditions.keyBytesMax()),
                 (next, conditions) -> upgrades.refusal(Objects.requireNonNull(next.command())),
                 (next, conditions) -> unfinished.refusal(next, state),
                 (next, conditions) -> partitions.check(next, state));
@@ -124,7 +125,8 @@ final class Admission {
     }
 
     /** Refuses an idempotency key that would make the group drop another early. */
-    private @Nullable Refusal checkKey(@Nullable KeyedCommand keyed, long bytesMax) {
+    private @Nullable Refusal checkKey(PreparedEntry next, long bytesMax) {
+        KeyedCommand keyed = next.keyed();
         if (keyed == null || bytesMax <= 0) {
             return null;
         }
@@ -134,13 +136,17 @@ final class Admission {
         if (keys.hasRoom(bytes, bytesMax) || keys.hasRoom(bytes - keys.expiredBytes(), bytesMax)) {
             return null;
         }
-        return new Refusal(
-                FailureCause.KEYS_FULL,
-                String.format(
-                        Locale.ROOT,
-                        "The command was not applied, because the group retains %,d idempotency keys and has no"
-                                + " room for another. Retry when older keys have expired, or change retainingKeys.",
-                        keys.count()));
+        String why = String.format(
+                Locale.ROOT,
+                "The command was not applied, because the group retains %,d idempotency keys and has no"
+                        + " room for another. Retry when older keys have expired, or change retainingKeys.",
+                keys.count());
+        ManagedState.Key oldest = keys.oldest();
+        if (oldest != null && state.rules().statesKeyExpiry()) {
+            long age = next.time().elapsedMillis() - oldest.elapsedMillis();
+            why = RefusalCause.withDelay(why, keys.retention().millis() - age);
+        }
+        return new Refusal(FailureCause.KEYS_FULL, why);
     }
 
     /** Returns why the next rows of an index cannot be built, or null. */
