@@ -7,13 +7,15 @@ import type { components, paths } from "./api.js";
 export type Lease = components["schemas"]["Lease"];
 
 const WAIT_SECONDS = 10;
+const TIMEOUT_SECONDS = 4;
 
 export class Locks {
   private readonly nodes: Client<paths>[];
   private turn = 0;
 
   constructor(urls: string[], send: (request: Request) => Promise<Response> = fetch) {
-    this.nodes = urls.map((baseUrl) => createClient<paths>({ baseUrl, fetch: send }));
+    const headers = { "Request-Timeout": String(TIMEOUT_SECONDS) };
+    this.nodes = urls.map((baseUrl) => createClient<paths>({ baseUrl, headers, fetch: send }));
   }
 
   /** Waits for the lock, and returns its fencing token. `ttl` is a duration such as PT10S. */
@@ -66,7 +68,8 @@ export class Locks {
   ): Promise<T> {
     for (;;) {
       const node = this.nodes[this.turn++ % this.nodes.length];
-      const result = await call(node, AbortSignal.timeout((WAIT_SECONDS + 5) * 1000)).catch(() => undefined);
+      const signal = AbortSignal.timeout((WAIT_SECONDS + TIMEOUT_SECONDS + 1) * 1000);
+      const result = await call(node, signal).catch(() => undefined);
       if (result !== undefined && result.response.status !== 503 && result.response.status !== 504) return result;
       await delay(Math.random() * 100);
     }

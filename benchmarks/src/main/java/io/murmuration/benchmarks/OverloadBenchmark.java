@@ -192,6 +192,7 @@ final class OverloadBenchmark implements Callable<Integer> {
             int call = calls.getAndIncrement();
             HttpRequest request = HttpRequest.newBuilder(uris.get(call % uris.size()))
                     .timeout(Duration.ofSeconds(timeoutSeconds + 1L))
+                    .header("Request-Timeout", String.valueOf(timeoutSeconds))
                     .header("Content-Type", "application/json")
                     .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"k" + call % KEYS + "\"}"))
                     .build();

@@ -138,7 +138,8 @@ final class Bodies {
                     budget.reserve(COPIES * more);
                 }
                 counted += more;
-                var unused = exchange.finished().thenRun(() -> budget.release(COPIES * more));
+                exchange.bodyBytes().addAndGet(COPIES * more);
+                var unused = exchange.finished().thenRun(() -> budget.release(COPIES * more, exchange.waits()));
             }
         }
     }

@@ -62,6 +62,14 @@ final class BodyBudget implements Extension {
     private final EventCache events;
     private long held;
 
+    /** The part of {@link #held} that belongs to requests which wait. */
+    private long waiting;
+
+    /** The bytes of the request bodies whose shard is known. Each pool of an API has its own owner for a shard. */
+    private final Map<Object, Long> assigned = new HashMap<>();
+
+    private long assignedBytes;
+
     BodyBudget(long bytesMax, LongSupplier clock) {
         this(new Unshared(2 * bytesMax), clock);
     }
@@ -106,7 +114,11 @@ final class BodyBudget implements Extension {
 
     /** The same for a command that waits, which must leave room for those that end its wait. */
     synchronized void reserveForWait(long bytes) {
-        take(bytes, bytesMax() / 2);
+        if (waiting > 0 && waiting + bytes > bytesMax() / 2) {
+            throw refusal();
+        }
+        take(bytes, bytesMax());
+        waiting += bytes;
     }
 
     /** Completes when the bodies that are being sent now have left, or have been dropped. */
@@ -116,8 +128,37 @@ final class BodyBudget implements Extension {
                 .thenRunAsync(() -> {});
     }
 
-    synchronized void release(long bytes) {
+    synchronized void release(long bytes, boolean waits) {
         count(-bytes);
+        waiting -= waits ? bytes : 0;
+    }
+
+    /**
+     * Counts a reserved body toward its shard until {@link #unassign}, or throws a {@link Refusal}. In the last quarter
+     * of the budget, a shard may hold no more than remains free, so that one which does not answer leaves room.
+     */
+    synchronized void assign(Object shard, long bytes, boolean waits) {
+        long own = assigned.getOrDefault(shard, 0L);
+        boolean fair = isFair(own, bytes, bytesMax() - assignedBytes, bytesMax())
+                && (!waits || isFair(own, bytes, bytesMax() / 2 - waiting + bytes, bytesMax() / 2));
+        if (!fair) {
+            throw refusal();
+        }
+        assigned.put(shard, own + bytes);
+        assignedBytes += bytes;
+    }
+
+    private static boolean isFair(long own, long bytes, long free, long max) {
+        return own == 0 || free - bytes >= Math.min(max / 4, own);
+    }
+
+    synchronized void unassign(Object shard, long bytes) {
+        assigned.computeIfPresent(shard, (same, own) -> own == bytes ? null : own - bytes);
+        assignedBytes -= bytes;
+    }
+
+    synchronized void release(long bytes) {
+        release(bytes, false);
     }
 
     synchronized long held() {
@@ -177,12 +218,16 @@ final class BodyBudget implements Extension {
     private void take(long bytes, long limit) {
         evict(bytes, limit, Outgoing::isStalled);
         if (!fits(bytes, limit)) {
-            memory.refused();
-            throw new Refusal(
-                    Problem.Code.OVERLOADED,
-                    "This node's memory for large requests and responses is in use. Retry later, or on another node.");
+            throw refusal();
         }
         count(bytes);
+    }
+
+    private Refusal refusal() {
+        memory.refused();
+        return new Refusal(
+                Problem.Code.OVERLOADED,
+                "This node's memory for large requests and responses is in use. Retry later, or on another node.");
     }
 
     private void evict(long bytes, long limit, Predicate<Outgoing> which) {

@@ -54,6 +54,9 @@ final class Calls {
             }
             // Before the caller joins a queue, where another's wait could wake it.
             exchange.caller().confine(awaited);
+            if (exchange.waits()) {
+                exchange.assignFor(awaited);
+            }
             Supplier<CompletionStage<Answer>> submit = () -> command().run(exchange, command);
             return exchange.waits() ? workers.run(exchange, awaited, condition, submit) : submit.get();
         };

@@ -10,7 +10,10 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.stream.Attributes;
 import org.jspecify.annotations.Nullable;
 
-/** Ends the waits of a connection's requests when its caller closes it, or the server stops. Thread-safe. */
+/**
+ * Ends the waits and slow queries of a connection's requests when its caller closes it, or the server stops.
+ * Thread-safe.
+ */
 final class Connection implements Attributes.Attribute {
     private static final AttributeKey<Connection> KEY = AttributeKey.create("murmuration-connection", Connection.class);
 

@@ -67,7 +67,7 @@ final class Endpoint {
         router = new Router(api.catalog());
         guard = new OriginGuard(api.settings());
         cors = new Cors(api.settings());
-        admission = new Admission(api.settings());
+        admission = new Admission(api.settings(), api.client(), BodyBudget.of(api.system()));
         bodies = new Bodies(api.system(), api.settings().bodyBytesMax());
         responses = new Responses(BodyBudget.of(api.system()), asRoute);
         failures = new Failures(api.client().group());
@@ -225,7 +225,7 @@ final class Endpoint {
                     api.client(),
                     new Caller(api.access(), request, caller),
                     options,
-                    api.settings().askTimeout(),
+                    CallTimeout.of(request, api),
                     observation);
             admission.admit(exchange);
         } catch (RuntimeException refused) {
@@ -233,7 +233,7 @@ final class Endpoint {
             return bodies.skip(request).thenApply(skipped -> problem.toResponse());
         }
         disablePekkosTimeout(request);
-        if (exchange.waits()) {
+        if (operation.kind() != Operation.Kind.COMMAND) {
             Connection.interruptOnClose(request, exchange);
         }
         CompletionStage<Object> accepted = receive(request, operation, segments, parameters, exchange)

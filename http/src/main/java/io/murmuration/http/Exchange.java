@@ -12,6 +12,10 @@ import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -30,13 +34,15 @@ final class Exchange {
      */
     record Options(@Nullable String key, Duration timeout, boolean wantsVersion, KnownVersions known) {}
 
-    /** Ends a wait whose caller has closed the connection. If it has closed only its own half, it gets a response. */
+    /** A caller that has closed only its own half of the connection still gets an answer that comes this soon. */
+    private static final long QUERY_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Ends a wait or query whose caller has closed the connection. One that has half-closed it gets a response. */
     static final class CallerClosed extends CancellationException {
         private static final long serialVersionUID = 1L;
     }
 
-    /** A version is a linearizable read, which needs time even if the caller does not wait. */
-    private final Duration readTimeout;
+    private final CallTimeout callTimeout;
 
     private final GroupClient client;
     private final Caller caller;
@@ -48,7 +54,9 @@ final class Exchange {
     private @Nullable CompletableFuture<?> wait;
     private boolean interrupted;
     private volatile boolean waited;
-    private volatile boolean callerClosed;
+    private final CompletableFuture<Void> callerClosed = new CompletableFuture<>();
+    private volatile IntConsumer slot = shard -> {};
+    private final AtomicLong bodyBytes = new AtomicLong();
     private boolean aborted;
     private boolean answered;
 
@@ -56,13 +64,13 @@ final class Exchange {
             GroupClient client,
             Caller caller,
             Options options,
-            Duration readTimeout,
+            CallTimeout callTimeout,
             @Nullable Observation observation) {
         this.observation = observation;
         this.client = client;
         this.caller = caller;
         this.options = options;
-        this.readTimeout = readTimeout;
+        this.callTimeout = callTimeout;
     }
 
     Caller caller() {
@@ -71,6 +79,25 @@ final class Exchange {
 
     Duration timeout() {
         return options.timeout();
+    }
+
+    /** The timeout of each call that does not wait. */
+    Duration callTimeout() {
+        return callTimeout.value();
+    }
+
+    /** What the request's body has taken of the {@link BodyBudget}, until that is assigned to a shard. */
+    AtomicLong bodyBytes() {
+        return bodyBytes;
+    }
+
+    /** Sets what learns the shard of each call before it is made, and may throw a {@link Refusal}. */
+    void onShard(IntConsumer assign) {
+        slot = assign;
+    }
+
+    void assignTo(int shard) {
+        slot.accept(shard);
     }
 
     boolean waits() {
@@ -83,7 +110,7 @@ final class Exchange {
      */
     boolean waitWasTooShort(Throwable cause) {
         return cause instanceof NotAppliedException.NoLeader
-                && options.timeout().compareTo(readTimeout) < 0;
+                && options.timeout().compareTo(callTimeout.value()) < 0;
     }
 
     boolean wantsVersion() {
@@ -123,17 +150,16 @@ final class Exchange {
         Command<R> asked = caller.access().recordsCallers() && client instanceof ClientDetails
                 ? new FromCaller<>(caller.name(), command)
                 : command;
-        return call(() -> key == null ? client.ask(asked) : client.ask(key, asked))
-                .thenApply(reply -> {
-                    synchronized (this) {
-                        outcome = Problem.Outcome.APPLIED;
-                    }
-                    return reply;
-                });
+        return call(() -> callTimeout.ask(client, key, asked)).thenApply(reply -> {
+            synchronized (this) {
+                outcome = Problem.Outcome.APPLIED;
+            }
+            return reply;
+        });
     }
 
     <A> CompletionStage<A> query(Query<A> query) {
-        return confined(query, () -> call(() -> client.query(query)));
+        return confined(query, () -> cancellable(call(() -> callTimeout.query(client, query))));
     }
 
     <A> CompletionStage<A> await(Query<A> query, Predicate<? super A> condition) {
@@ -143,8 +169,25 @@ final class Exchange {
     /** Without a version, this is a read that does not wait. */
     <A> CompletionStage<Versioned<A>> awaitChange(Query<A> query, @Nullable String version) {
         return version == null
-                ? confined(query, () -> call(() -> client.awaitChange(query, null, readTimeout)))
+                ? confined(query, () -> cancellable(call(() -> client.awaitChange(query, null, callTimeout.value()))))
                 : confinedWait(query, () -> client.awaitChange(query, version, options.timeout()));
+    }
+
+    /** Cancels a query once the caller has closed the connection and the query's grace period is over. */
+    private <T> CompletionStage<T> cancellable(CompletionStage<T> query) {
+        long graceEnd = System.nanoTime() + QUERY_GRACE_NANOS;
+        // The answer may be large, so neither the timer nor a stream that outlives the query may keep it.
+        AtomicReference<@Nullable CompletableFuture<T>> open = new AtomicReference<>(query.toCompletableFuture());
+        Runnable cancel = () -> {
+            CompletableFuture<T> unanswered = open.get();
+            if (unanswered != null) {
+                unanswered.cancel(false);
+            }
+        };
+        var unused = callerClosed.thenRun(
+                () -> CompletableFuture.delayedExecutor(graceEnd - System.nanoTime(), TimeUnit.NANOSECONDS)
+                        .execute(cancel));
+        return blamingCaller(query.whenComplete((answer, failure) -> open.set(null)));
     }
 
     private <T> CompletionStage<T> confined(Object request, Supplier<CompletionStage<T>> call) {
@@ -172,16 +215,25 @@ final class Exchange {
             caller.reauthenticate();
         }
         caller.confine(request);
+        assignFor(request);
+    }
+
+    /** Counts this request toward the shard of a command or query, or throws a {@link Refusal}. */
+    void assignFor(Object request) {
+        assignTo(client instanceof ClientDetails details ? details.shardFor(request) : 0);
     }
 
     /** Starts a wait that {@link #interrupt} cancels. */
     <T> CompletionStage<T> interruptible(Supplier<CompletableFuture<T>> start) {
         waited = true;
-        return startWait(start)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        callerClosed && Failures.cause(failure) instanceof CancellationException
-                                ? new CallerClosed()
-                                : failure));
+        return blamingCaller(startWait(start));
+    }
+
+    private <T> CompletionStage<T> blamingCaller(CompletionStage<T> call) {
+        return call.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                callerClosed.isDone() && Failures.cause(failure) instanceof CancellationException
+                        ? new CallerClosed()
+                        : failure));
     }
 
     private <T> CompletionStage<T> startWait(Supplier<CompletableFuture<T>> start) {
@@ -223,9 +275,9 @@ final class Exchange {
         }
     }
 
-    /** Like {@link #interrupt}, with a {@link CallerClosed}. */
+    /** Like {@link #interrupt}, with a {@link CallerClosed}. It also cancels slow queries, but never a command. */
     void callerClosed() {
-        callerClosed = true;
+        callerClosed.complete(null);
         interrupt();
     }
 

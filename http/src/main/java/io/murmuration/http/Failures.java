@@ -85,7 +85,8 @@ final class Failures {
             return retry(
                     Code.UNAVAILABLE,
                     reached,
-                    "The caller closed its half of the connection, which ends a wait. Keep it open for the response.");
+                    "The caller closed its half of the connection, which ends a wait or a slow query. Keep it open for"
+                            + " the response.");
         } else if (failure instanceof CancellationException) {
             return stopping(reached);
         } else if (failure instanceof NotAppliedException.Rejected rejected) {
@@ -164,7 +165,7 @@ final class Failures {
         if (failure instanceof NotAppliedException.Overloaded overloaded
                 && cause != RefusalCause.INDEX_NOT_READY
                 && !broken) {
-            return retry(Code.OVERLOADED, outcome, "The service is overloaded.")
+            return retry(Code.OVERLOADED, outcome, shortage(cause))
                     .withHeader(Problem.RETRY_AFTER, retrySeconds(overloaded));
         } else if (isIncompatible(failure)) {
             remind(RefusalCause.INCOMPATIBLE_RELEASE, source, failure);
@@ -192,13 +193,14 @@ final class Failures {
             warn(source, failure);
             return retry(Code.UNAVAILABLE, outcome, "This node does not serve the request now.");
         }
-        return retry(Code.UNAVAILABLE, outcome, "No leader answered in time.");
+        return retry(Code.UNAVAILABLE, outcome, "No leader answered in time, or earlier requests took too long.");
     }
 
     private Problem unsupported(NotAppliedException failure, Source source, Outcome outcome) {
         if (RefusalCause.of(failure.getMessage()) == RefusalCause.UPGRADE_PENDING) {
             remind(RefusalCause.UPGRADE_PENDING, source, failure);
-            return retry(Code.UNAVAILABLE, outcome, "This command needs an upgrade that the service has not finished.");
+            return lasting(retry(
+                    Code.UNAVAILABLE, outcome, "This command needs an upgrade that the service has not finished."));
         }
         warn(source, failure);
         return Problem.of(Code.UNSUPPORTED, outcome, "The service cannot process this request." + SEE_LOG);
@@ -209,12 +211,45 @@ final class Failures {
     }
 
     private static Problem needsOperator(Outcome outcome, String cause) {
-        return outcome == Outcome.APPLIED
-                ? retry(Code.UNAVAILABLE, outcome, cause)
-                : Problem.of(
-                        Code.UNAVAILABLE,
-                        outcome,
-                        cause + " This attempt had no effect. An operator must act; the service's log has the remedy.");
+        return lasting(
+                outcome == Outcome.APPLIED
+                        ? retry(Code.UNAVAILABLE, outcome, cause)
+                        : Problem.of(
+                                Code.UNAVAILABLE,
+                                outcome,
+                                cause
+                                        + " This attempt had no effect. An operator must act;"
+                                        + " the service's log has the remedy."));
+    }
+
+    private static Problem lasting(Problem problem) {
+        return problem.withHeader(Problem.RETRY_AFTER, String.valueOf(RefusalCause.LASTING_DELAY.toSeconds()));
+    }
+
+    private static String shortage(RefusalCause cause) {
+        return switch (cause) {
+            case KEYS_FULL ->
+                "The service has no room for another idempotency key until older ones expire. Repeats of earlier"
+                        + " commands are still answered.";
+            case BACKLOG_FULL ->
+                "The service's backlog of effects is full, so it accepts no command that adds one until earlier effects"
+                        + " have been delivered.";
+            case NO_MEMORY_FOR_DATA ->
+                "The service has no memory for more data until some is deleted, or an operator adds memory.";
+            case NO_DISK_SPACE ->
+                "The service has no disk space for this command until data is deleted, or an operator adds space.";
+            case LOG_FULL -> "The service's log is full until its snapshots and folds catch up.";
+            case STATE_NOT_UPGRADED -> "The upgrade of the service's state has not finished, and may need an operator.";
+            case FOLD_UNFINISHED ->
+                "The fold of this command has not returned from an earlier attempt, and may need an operator.";
+            case ROLLOUT_HELD ->
+                "The service's nodes run releases that disagree about this command's data, until an operator finishes"
+                        + " the rollout.";
+            case NO_MEMORY_FOR_REQUESTS -> "This node's memory for pending requests is in use.";
+            case WAITERS_FULL -> "The service has no room for another waiting query.";
+            case ROUTE_CHANGING -> "This node is starting or stopping its replica of the shard.";
+            default -> "The service is overloaded: it gets more requests than it can answer in time.";
+        };
     }
 
     private static Problem invalidRange(RefusalCause cause, Outcome outcome) {

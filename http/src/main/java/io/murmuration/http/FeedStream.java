@@ -3,6 +3,7 @@ package io.murmuration.http;
 import io.murmuration.Feed;
 import io.murmuration.FeedException;
 import io.murmuration.http.json.QueryParameters;
+import io.murmuration.machine.internal.ClientDetails;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -33,6 +34,7 @@ final class FeedStream {
     private final int shards;
     private final FeedMerge merge;
     private final Exchange exchange;
+    private final int shard;
     private final SharedKillSwitch connection = KillSwitches.shared("feed");
 
     // Used by one stage at a time.
@@ -72,11 +74,8 @@ final class FeedStream {
         authorize(caller.name());
         this.merge = new FeedMerge(api.system(), caller, chosen, offsets, connection);
         this.exchange = new Exchange(
-                api.client(),
-                caller,
-                EventStream.options(request, api.settings()),
-                api.settings().askTimeout(),
-                null);
+                api.client(), caller, EventStream.options(request, api.settings()), CallTimeout.of(request, api), null);
+        this.shard = chosen.size() == 1 ? chosen.get(0).number : ClientDetails.ALL_SHARDS;
     }
 
     private void authorize(String caller) {
@@ -90,8 +89,7 @@ final class FeedStream {
     /** Responds after each shard has answered, so that an offset which is gone gets an error status. */
     void start() {
         var unused = exchange.finished().thenRun(merge::close);
-        exchange.interruptible(
-                        () -> merge.open().orTimeout(api.settings().askTimeout().toNanos(), TimeUnit.NANOSECONDS))
+        exchange.interruptible(this::open)
                 .thenAcceptAsync(
                         offsets -> {
                             rest = List.of(starts(FeedIds.of(offsets))).iterator();
@@ -108,6 +106,15 @@ final class FeedStream {
                     exchange.finish(problem(failure).toResponse());
                     return null;
                 });
+    }
+
+    private CompletableFuture<List<String>> open() {
+        try {
+            exchange.assignTo(shard);
+        } catch (Refusal full) {
+            return CompletableFuture.failedFuture(full);
+        }
+        return merge.open().orTimeout(exchange.callTimeout().toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private ByteString starts(String id) {

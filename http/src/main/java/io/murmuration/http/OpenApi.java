@@ -35,7 +35,8 @@ final class OpenApi {
                     + " problems, whose `outcome` tells whether a command took effect. After a lost connection, 502,"
                     + " 503 or 504, retry on any node with the same `Idempotency-Key`. A generated Go client needs"
                     + " the default header `Prefer: unquoted`, or it keeps the quotes of a reply that is one string."
-                    + " JavaScript must send an integer above 2^53 as a string.";
+                    + " JavaScript must send an integer above 2^53 as a string."
+                    + " Any request may have the header `Request-Timeout`, with the seconds that it may take.";
 
     private static final String RECONNECTION = " A failure is an event named problem. That also replaces a 5xx status"
             + " if Accept lists text/event-stream and not application/problem+json, so that a browser reconnects.";
@@ -90,6 +91,7 @@ final class OpenApi {
         }
         ObjectNode components = document.putObject("components");
         components.set("schemas", schemas.definitions().set(PROBLEM, problemSchema()));
+        components.putObject("parameters").set("RequestTimeout", timeoutParameter());
         examples.forEach(Runnable::run);
         if (api.access().bearer()) {
             components.putObject("securitySchemes").set("bearer", typed("http").put("scheme", "bearer"));
@@ -213,6 +215,16 @@ final class OpenApi {
         }
         addCommonProblems(responses);
         return described;
+    }
+
+    /** No operation refers to it, because that would add an argument to each method of a generated client. */
+    private ObjectNode timeoutParameter() {
+        return parameter(
+                CallTimeout.HEADER,
+                "header",
+                "The seconds that the command or query may take, such as 2 or 0.25, in addition to any wait. It can"
+                        + " only shorten the server's timeout. A command that exceeds it may still be applied.",
+                typed("string").put("pattern", "^" + CallTimeout.SECONDS.pattern() + "$"));
     }
 
     private ObjectNode events(Operation operation) {

@@ -136,6 +136,21 @@ final class BodyBudgetTest {
     }
 
     @Test
+    void theBodiesOfOneShardLeaveRoomForThoseOfAnother() {
+        long body = budget.bytesMax() / 16;
+        for (int held = 0; held < 12; held++) {
+            budget.reserve(body);
+            budget.assign("stopped", body, false);
+        }
+        assertThatThrownBy(() -> budget.assign("stopped", body, false)).isInstanceOf(Refusal.class);
+
+        budget.reserveForWait(body);
+        budget.assign("healthy", body, true);
+        budget.unassign("stopped", 2 * body);
+        budget.assign("stopped", body, false);
+    }
+
+    @Test
     void waitingCommandsLeaveHalfOfTheBudget() {
         budget.reserveForWait(BODY);
 

@@ -18,6 +18,7 @@ import io.murmuration.codec.json.BadValue;
 import io.murmuration.codec.json.TimeInput;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.machine.internal.ClientDetails;
+import io.murmuration.machine.internal.FairShare;
 import io.murmuration.machine.internal.FromCaller;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.RefusalCause;
@@ -51,6 +52,7 @@ final class HttpArchitectureTest {
                                 BadValue.class,
                                 ValueJson.class,
                                 ClientDetails.class,
+                                FairShare.class,
                                 FromCaller.class,
                                 Partitions.class,
                                 RefusalCause.class,

@@ -200,7 +200,7 @@ final class WaitingTest {
                 TestNode.COUNTERS,
                 Caller.of(Access.OPEN, HttpRequest.create()),
                 new Exchange.Options(null, Duration.ZERO, false, KnownVersions.NONE),
-                Duration.ofSeconds(5),
+                new CallTimeout(Duration.ofSeconds(5), false),
                 null);
         exchange.ask(new Add("aborted", 1)).toCompletableFuture().join();
 

@@ -109,6 +109,10 @@ final class Wire implements AutoCloseable {
         return this;
     }
 
+    boolean hasResponse() throws IOException {
+        return in.available() > 0;
+    }
+
     Reply receive() throws IOException {
         int status = Integer.parseInt(line().substring(9, 12));
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

@@ -57,7 +57,7 @@ final class WorkerQueuesTest {
                 spy.client(),
                 Caller.of(Access.OPEN, HttpRequest.create()),
                 new Exchange.Options(null, wait, false, KnownVersions.NONE),
-                LONG,
+                new CallTimeout(LONG, false),
                 null);
         exchanges.add(exchange);
         return take.run(exchange, new JobQueue.Take()).thenApply(answer -> (Optional<?>) answer.value());

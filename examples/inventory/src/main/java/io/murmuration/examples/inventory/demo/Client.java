@@ -106,6 +106,7 @@ final class Client {
                     .method(method, BodyPublishers.ofString(json))
                     .header("Content-Type", "application/json")
                     .header("Idempotency-Key", key)
+                    .header("Request-Timeout", "14")
                     .timeout(Duration.ofSeconds(15))
                     .build();
             Optional<HttpResponse<String>> answer = attempt(request);

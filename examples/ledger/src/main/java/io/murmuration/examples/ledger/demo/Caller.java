@@ -117,6 +117,7 @@ record Caller(List<URI> nodes, String tenant, String user, String token, String 
                 .header("Accept", accept)
                 .header("Content-Type", "application/json")
                 .header("Idempotency-Key", key)
+                .header("Request-Timeout", String.valueOf(ATTEMPT.toSeconds() - 1))
                 .timeout(ATTEMPT);
         return Calls.until(
                 method + " " + target + " gets no answer",
