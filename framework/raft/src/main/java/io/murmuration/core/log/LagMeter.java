@@ -142,7 +142,7 @@ final class LagMeter {
             current.storingNanos += now - current.storingSince;
             current.storingSince = now;
         }
-        if (backlogged && current.onlyEntries && follower.heardAt() - sampledAt > 0) {
+        if (backlogged && current.onlyEntries && follower.heardAt() - sampledAt >= 0) {
             current.accepted.add(current.acceptedBytes, elapsed);
             current.storing.add(current.storingNanos, elapsed);
             current.refusals.add(current.refused ? elapsed : 0, elapsed);

@@ -57,7 +57,11 @@ class SlowFollowerTest {
             rig.write(20, commandBytes);
             rig.snapshot(SNAPSHOT_BYTES);
         }
-        Lag lag = Objects.requireNonNull(rig.log.view(rig.now).leading())
+        return advice(rig);
+    }
+
+    private static String advice(JournaledLog leader) {
+        Lag lag = Objects.requireNonNull(leader.log.view(leader.now).leading())
                 .followers()
                 .get(0)
                 .lag();
@@ -88,6 +92,23 @@ class SlowFollowerTest {
         pull(1);
 
         assertThat(offerTo("d")).isEqualTo(newest);
+    }
+
+    @Test
+    void theAdviceNamesTheFoldsOfAFollowerThatKeepsRefusingEntries() {
+        JournaledLog full = new JournaledLog(FeatureLevel.CHECKED_REPLAY);
+        for (long match = 1; match <= 12; match++) {
+            // It accepts one entry in each T, and acknowledges no more of the entries that follow.
+            for (int answers = 0; answers < 2; answers++) {
+                List<LogRpc.AppendEntries> sent = Logs.sent(full.effects, "a", LogRpc.AppendEntries.class);
+                full.from("a", new LogRpc.Matched(1, sent.get(sent.size() - 1).sequence(), match));
+                full.write(2, 100);
+            }
+            full.now += T;
+            full.perform(full.log.wake(full.now));
+        }
+
+        assertThat(advice(full)).startsWith("a cannot keep up, because its folds or snapshots are too slow");
     }
 
     @Test
