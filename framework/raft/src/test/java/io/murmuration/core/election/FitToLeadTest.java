@@ -199,6 +199,32 @@ final class FitToLeadTest {
         assertThat(chosen()).isEmpty();
     }
 
+    /** It runs the folds of a plain state too, so it would be as slow as its leader. */
+    @Test
+    void aFollowerIsBrieflyUnfitAfterASlowFold() {
+        Rig follower = preferredFollower(THREE);
+        for (int beat = 0; beat < 4; beat++) {
+            follower.passes(T.dividedBy(2));
+            announcedBy(follower);
+        }
+        follower.election.machinePulse(9, follower.now);
+        assertThat(announcedBy(follower)).isEqualTo(HeartbeatReply.UNFIT);
+
+        follower.passes(T.multipliedBy(3));
+        assertThat(announcedBy(follower)).isEqualTo(5);
+    }
+
+    @Test
+    void aSlowLeaderThatIsUnfitStaysWhileTheVotersCannotSayWhetherTheyAre() {
+        leader.members = Rig.THREE;
+        leader.election.membersChanged(Rig.THREE, true, leader.now);
+        stallIn("another group");
+
+        slowFolds(20, N3_FIT);
+
+        assertThat(chosen()).isEmpty();
+    }
+
     @Test
     void anUnfitNodeCampaignsAfterTheFitOnes() {
         stallIn("another group");

@@ -3,10 +3,12 @@ package io.murmuration.testkit.sim.random;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.Sessions;
 import io.murmuration.core.client.HashCollector;
+import io.murmuration.core.election.Election;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.time.Fitness;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.Violation;
 import io.murmuration.testkit.sim.check.SameOnAllReplicas;
@@ -126,7 +128,12 @@ final class RecoveryChecker {
             await(this::removedNodesKnow, "a removed node does not report its removal");
         }
         if (simulation.profile().has(Fault.PRIORITIES)) {
-            long waitMax = PREFERENCE_TIMEOUTS * timeout + 2 * faults;
+            // A node that has stalled as a leader claims no leadership for a while.
+            boolean unfit = healthy().stream().anyMatch(node -> {
+                Election election = node.election();
+                return election != null && election.view(node.nanos()).whyUnfit() != null;
+            });
+            long waitMax = (PREFERENCE_TIMEOUTS + (unfit ? Fitness.UNFIT_TIMEOUTS : 0)) * timeout + 2 * faults;
             for (long waited = 0; waited < waitMax && !preferredLeads(); waited += timeout) {
                 engine.runFor(timeout);
             }
