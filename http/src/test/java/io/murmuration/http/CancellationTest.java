@@ -111,13 +111,17 @@ final class CancellationTest {
             gate.block(remote, "a");
             CompletableFuture<Long> query =
                     remote.query(new Gate.SumOf("cancelled"), Gate.LONG).toCompletableFuture();
+            CompletableFuture<?> versioned = remote.awaitChange(new Gate.SumOf("versioned"), null, Gate.LONG);
             awaitEarlierMessages(remote);
 
             query.cancel(false);
+            versioned.cancel(false);
+            awaitEarlierMessages(remote); // A wait takes one more step at its own Gateway.
             awaitEarlierMessages(remote);
             gate.close();
 
-            assertThat(remote.query(new Gate.SumOf("last"), Gate.LONG)).succeedsWithin(Gate.LONG);
+            assertThat(remote.awaitChange(new Gate.SumOf("last"), null, Gate.LONG))
+                    .succeedsWithin(Gate.LONG);
             assertThat(gate.ran).containsOnly("last");
         } finally {
             gate.close();

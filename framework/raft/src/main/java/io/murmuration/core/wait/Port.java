@@ -40,6 +40,9 @@ public interface Port {
     /** Sends a query to another node, and retries it until the deadline. */
     void send(long number, Encoded query, long deadline);
 
+    /** Asks the members not to run the query of a {@link #send}, which then ends with {@link Waiters#retry}. */
+    void cancel(long number);
+
     /**
      * Whether this node has a replica that votes, and so asks other members only until that has recovered. Their limits
      * and their release of the application then end no wait.

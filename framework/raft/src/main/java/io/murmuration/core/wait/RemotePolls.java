@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gets answers from other nodes, with one long poll for each distinct query. A member starts each poll with a
- * linearizable read, and compares versions, so a change between two polls is not missed. Polls are not cancelled: the
- * member ends each within its hold time, and until then it counts toward the table's limit. Not thread-safe.
+ * linearizable read, and compares versions, so a change between two polls is not missed. Only a first read is
+ * cancelled. The member ends a held poll within its hold time, and until then it counts toward the table's limit. Not
+ * thread-safe.
  */
 final class RemotePolls {
     /** The delay before a poll is held, in which the waiters that the last answer has satisfied leave. */
@@ -33,7 +34,7 @@ final class RemotePolls {
      * @param known the answer whose version it names, or null
      * @param plain whether it is an ordinary query
      */
-    record Poll(WatchedQuery watched, @Nullable Answer known, boolean plain) {}
+    record Poll(long number, WatchedQuery watched, @Nullable Answer known, boolean plain) {}
 
     /** Queries that are polled together, when the first of them is due. */
     private static final class Batch {
@@ -82,6 +83,9 @@ final class RemotePolls {
     void drop(WatchedQuery watched) {
         renewals.queries.remove(watched);
         retries.queries.remove(watched);
+        if (watched.first != null) {
+            port.cancel(watched.first.number());
+        }
     }
 
     void step(long now, boolean mayWork) {
@@ -131,9 +135,9 @@ final class RemotePolls {
 
     private Poll send(WatchedQuery watched, long holdNanos, long now) {
         Answer known = watched.latest instanceof Answer.Value value ? value : null;
-        Poll poll = new Poll(watched, known, watched.plain);
-        watched.plain = false;
         long number = table.tick();
+        Poll poll = new Poll(number, watched, known, watched.plain);
+        watched.plain = false;
         polls.put(number, poll);
         table.count(watched.query, 1);
         int holdMillis = (int) Math.min(Integer.MAX_VALUE, holdNanos / 1_000_000);

@@ -100,6 +100,9 @@ final class WaitersTest {
         }
 
         @Override
+        public void cancel(long number) {}
+
+        @Override
         public long takeCostNanos() {
             return 0;
         }

@@ -368,6 +368,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         if (query.isCancellation()) {
             if (remoteQueries != null) {
                 remoteQueries.cancel(wire.from().node(), query);
+                waits.cancelled(query);
             }
         } else if (remoteQueries == null || !replicaUp || known == null) {
             RemoteQueryHandler.refuse(node, toOtherGateway, wire, query, why);

@@ -28,7 +28,10 @@ import io.murmuration.core.wait.Waiters;
 import io.murmuration.machine.Query;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -106,6 +109,8 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
             WaitBudget budget,
             MemoryPool memory) {}
 
+    private record PollId(UUID gatewayId, long id) {}
+
     private final Context context;
     private final WaitSettings settings;
     private final Client client;
@@ -115,6 +120,10 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
     private final Waiters core;
     private final MemoryPool.Account memory;
     private final AtomicLong costNanos = new AtomicLong();
+
+    /** The unanswered polls of other nodes that are not held. Each is a waiter, which bounds them. */
+    private final Map<PollId, PollWaiter> firstReads = new HashMap<>();
+
     private int admitted;
     private boolean replicaUp;
     private boolean forwards;
@@ -164,16 +173,27 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
         long now = nanos();
         long hold = Math.min(poll.holdMillis() * 1_000_000L, settings.checkNanos());
         Peer self = new Peer(context.node(), query.gatewayId());
-        core.start(
-                new PollWaiter(
-                        this,
-                        query,
-                        poll,
-                        now + (hold > 0 ? hold : settings.overdueNanos()),
-                        reply -> host.toGateway(wire.from().node(), new Wire(wire.group(), self, reply))),
-                now);
+        PollId id = new PollId(query.gatewayId(), query.id());
+        PollWaiter waiter =
+                new PollWaiter(this, query, poll, now + (hold > 0 ? hold : settings.overdueNanos()), reply -> {
+                    firstReads.remove(id);
+                    host.toGateway(wire.from().node(), new Wire(wire.group(), self, reply));
+                });
+        if (hold == 0) {
+            firstReads.put(id, waiter);
+        }
+        core.start(waiter, now);
         step();
         return true;
+    }
+
+    /** Drops another node's first read for a wait, which that node has cancelled. */
+    public void cancelled(ClientRpc.Query cancellation) {
+        PollWaiter waiter = firstReads.remove(new PollId(cancellation.gatewayId(), cancellation.id()));
+        if (waiter != null) {
+            core.leave(waiter);
+            step();
+        }
     }
 
     /** Fails all waiters, and later ones. */
@@ -383,6 +403,14 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
         host.requesting(deadline);
         requests.perform(client.query(new Request(FIRST_NUMBER + number, now, deadline), query, now));
         requests.updateTimer();
+    }
+
+    @Override
+    public void cancel(long number) {
+        post("cancel", now -> {
+            requests.perform(client.withdrawQuery(FIRST_NUMBER + number));
+            core.retry(number, now);
+        });
     }
 
     @Override
