@@ -66,6 +66,14 @@ public sealed interface LogMessage
      */
     record Applied(long index, ResultTracker.@Nullable Range results, long busyNanos) implements Local {}
 
+    /**
+     * Reads have had their turn on the Machine, and must be resumed after that of the commands.
+     *
+     * @param nanos how long that may last
+     * @param idleNanos for how long the Machine may be idle in it
+     */
+    record ReadsYield(long nanos, long idleNanos, MachineMessage resume) implements Local {}
+
     /** From Machine: store the hash of its state. */
     record NoteState(StoreRecord.StateNoted hash) implements Local {}
 

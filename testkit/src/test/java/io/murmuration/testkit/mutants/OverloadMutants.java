@@ -6,6 +6,7 @@ import java.util.List;
 final class OverloadMutants {
     private static final String SOURCE = "overload";
     private static final String PEAKS = "io.murmuration.testkit.sim.load.OverloadTest#";
+    private static final String TURNS = "io.murmuration.testkit.sim.load.TurnsTest#";
     private static final String GATEWAY = "io.murmuration.core.client.CommandAdmissionTest#";
 
     private OverloadMutants() {}
@@ -20,16 +21,16 @@ final class OverloadMutants {
                         .caughtByUnitTest("io.murmuration.core.client.QueryTrackerTest#"
                                 + "aWithdrawnQueryIsCancelledWhereverItWasSentAndNeverSentAgain"),
                 Mutant.of("callers wait for a whole wave of timers", SOURCE, "no command is answered meanwhile")
-                        .patch("core/log/Leader.java", "own && proposals.beginsWithOwn()", "false")
+                        .patch("core/log/Proposals.java", "behind == queued ||", "lastTaken == Kind.OWN ||")
                         .caughtByUnitTest(PEAKS + "aWaveOfTimersTakesTurnsWithTheCallers"),
                 Mutant.of("leader never waits for a member that folds", SOURCE, "the member never catches up")
                         .patch("core/log/BatchGate.java", "pacer.holdsBack(now)", "false")
-                        .caughtByUnitTest(PEAKS + "aFollowerThatFoldsCatchesUpUnderOverload"),
+                        .caughtByUnitTest(PEAKS + "aFollowerThatTheQuorumNeedsCatchesUpUnderOverload"),
                 Mutant.of("leader keeps other shards behind a batch job", SOURCE, "each of their attempts times out")
-                        .patch("core/log/DeadlineCheck.java", "now - message.queuedAt", "0")
+                        .patch("core/log/Proposals.java", "Kind.of(fresh)", "Kind.CALLER")
                         .caughtByUnitTest(PEAKS + "patientCallersOfAnotherNodeLetOtherShardsIn"),
                 Mutant.of("gateway keeps other shards behind a batch job", SOURCE, "none of their attempts is sent")
-                        .patch("core/client/CommandAdmission.java", "request.essential() && holdsBack", "false")
+                        .patch("core/client/Client.java", "request.essential() ? 1 : 0", "0")
                         .caughtByUnitTest(PEAKS + "patientCallersBehindTheSendWindowLetOtherShardsIn"),
                 Mutant.of("admission ignores time", SOURCE, "every command is applied after its timeout")
                         .patch("core/log/DeadlineCheck.java", "if (due != null) {", "if (false) {")
@@ -41,16 +42,40 @@ final class OverloadMutants {
                         .patch("actor/driver/LogDriver.java", "core.measureFolds();", "")
                         .caughtByUnitTest(PEAKS + "aPeakOfPlainCommandsIsServed"),
                 Mutant.of("leader logs more than it can commit", SOURCE, "each batch takes longer than the last")
-                        .patch("core/log/CommitWindow.java", "Math.max(0, limit - uncommitted)", "Integer.MAX_VALUE")
+                        .patch("core/log/LogWindow.java", "Math.min(byFolds, byLatency)", "byFolds")
                         .caughtByUnitTest(PEAKS + "aPeakOnSlowDisksIsServed"),
                 Mutant.of("queue stays long under overload", SOURCE, "the latency is still high long after a peak")
-                        .patch("core/model/flow/LoadShedder.java", "OVERLOAD_PARTS = 4", "OVERLOAD_PARTS = 1")
+                        .patch("core/model/flow/LoadShedder.java", "SHORT_QUEUE_PARTS = 8", "SHORT_QUEUE_PARTS = 1")
                         .caughtByUnitTest(PEAKS + "aPeakOfPlainCommandsIsServed"),
                 Mutant.of("short slowdown counts as overload", SOURCE, "commands that had time left are refused")
                         .patch("core/model/flow/LoadShedder.java", "Math.round(recentNanos / recentServed)", "interval")
                         .caughtByUnitTest(PEAKS + "aShortSlowdownOfALongQueueRefusesNothing"),
+                Mutant.of("overload outlasts its queue", SOURCE, "the next burst is refused although it fits")
+                        .patch("core/model/flow/LoadShedder.java", "empty > 0 || waitedNanos < unit / 10", "false")
+                        .caughtByUnitTest(PEAKS + "overloadOfCommandsEndsWithItsQueue"),
+                Mutant.of("commands that cannot finish count as a queue", SOURCE, "all later ones are refused")
+                        .patch(
+                                "core/model/flow/LoadShedder.java",
+                                "return ahead * interval(now) <= waitMax;",
+                                "return true;")
+                        .caughtByUnitTest(GATEWAY + "commandsThatCannotFinishDoNotKeepOutLaterOnes"),
+                Mutant.of("timers wait for a whole batch job", SOURCE, "they fire as late as its last command")
+                        .patch("core/log/Proposals.java", "behind == queued ||", "lastTaken == Kind.CALLER ||")
+                        .caughtByUnitTest(TURNS + "timersTakeTurnsWithABatchJob"),
+                Mutant.of("one batch follows each slow query", SOURCE, "most commands are refused")
+                        .patch("actor/driver/FoldTurn.java", "!Deadline.due(wakeAt, now)", "false")
+                        .caughtByUnitTest(TURNS + "commandsGetAsMuchTimeAsSlowQueries"),
+                Mutant.of("commands keep a turn that they do not need", SOURCE, "queries get half of an idle replica")
+                        .patch("actor/driver/FoldTurn.java", "backlog ? turn.nanos()", "true ? turn.nanos()")
+                        .caughtByUnitTest(TURNS + "fewCommandsLeaveTheirTimeToSlowQueries"),
+                Mutant.of("a short turn of reads follows each slow fold", SOURCE, "most queries are refused")
+                        .patch("actor/gateway/ReadQueue.java", "creditOtherWork(unit / 2);", "creditOtherWork(turn());")
+                        .caughtByUnitTest(TURNS + "slowFoldsLengthenTheTurnsOfQueries"),
+                Mutant.of("window ignores the wait for a thread", SOURCE, "logged commands time out")
+                        .patch("core/log/LogWindow.java", "Math.min(byFolds, byLatency)", "byFolds")
+                        .caughtByUnitTest(TURNS + "busyGroupsThatShareAThreadTakeShorterTurns"),
                 Mutant.of("reads never end their turn", SOURCE, "commands and reads wait in the mailbox")
-                        .patch("actor/gateway/ReadQueue.java", "spent >= electionTimeout.toNanos() / 10", "false")
+                        .patch("actor/gateway/ReadQueue.java", "return turnLeft <= 0;", "return false;")
                         .caughtByUnitTest(PEAKS + "aPeakOfQueriesIsServed"),
                 Mutant.of("command is refused during its dry run", SOURCE, "another command is logged with its result")
                         .patch("core/log/PendingDryRun.java", "waiting ? requested : 0", "0")

@@ -26,7 +26,13 @@ public final class Client {
     private static final String RECOVERING = "The replica is being started.";
 
     private final LeaderSearch search;
-    private final CommandTracker commands;
+
+    /**
+     * The session of the callers, and from their first use on one for essential commands. A session is served in order,
+     * so neither kind could get past a backlog of the other.
+     */
+    private CommandTracker[] sessions;
+
     private final ReadTracker reads;
     private final ClientSettings settings;
     private final RandomGenerator random;
@@ -55,7 +61,7 @@ public final class Client {
         group = settings.group();
         nodes = settings.members();
         search = new LeaderSearch(settings);
-        commands = new CommandTracker(settings, search, random);
+        sessions = new CommandTracker[] {new CommandTracker(settings, search, random)};
         UUID gatewayId = new UUID(random.nextLong(), random.nextLong());
         reads = new ReadTracker(settings, search, gatewayId, RECOVERING);
         adminRequests = new AdminRequestTracker(settings, search, gatewayId);
@@ -65,7 +71,10 @@ public final class Client {
     public List<Effect> ask(Request request, Encoded command, long now) {
         List<Effect> out = new ArrayList<>(0);
         if (admit(request, out)) {
-            commands.ask(request, command, now, out);
+            if (request.essential() && sessions.length == 1) {
+                sessions = new CommandTracker[] {sessions[0], new CommandTracker(settings, search, random)};
+            }
+            sessions[request.essential() ? 1 : 0].ask(request, command, now, out);
             flushSoon(out);
         }
         return out;
@@ -210,10 +219,12 @@ public final class Client {
     public List<Effect> wake(long now) {
         List<Effect> out = new ArrayList<>();
         String notJoined = joined ? "" : whyDown;
-        commands.expire(now, notJoined, out);
+        for (CommandTracker commands : sessions) {
+            commands.expire(now, notJoined, out);
+            commands.retry(now);
+        }
         reads.expire(now, out);
         adminRequests.expire(now, out);
-        commands.retry(now);
         reads.retry(now);
         if (queries != null) {
             queries.expire(now, notJoined, out);
@@ -228,7 +239,10 @@ public final class Client {
      * @return a time, or {@code Long.MAX_VALUE} for never
      */
     public long wakeAt() {
-        long at = Deadline.earlier(Deadline.earlier(commands.wakeAt(), reads.wakeAt()), adminRequests.wakeAt());
+        long at = Deadline.earlier(reads.wakeAt(), adminRequests.wakeAt());
+        for (CommandTracker commands : sessions) {
+            at = Deadline.earlier(at, commands.wakeAt());
+        }
         at = at == Deadline.NEVER ? at : Deadline.earlier(at, search.resumeAt());
         return queries == null ? at : Deadline.earlier(at, queries.wakeAt());
     }
@@ -288,7 +302,9 @@ public final class Client {
     private void join(boolean another, long now, List<Effect> out) {
         joined = true;
         if (another) {
-            commands.lose(now, out);
+            for (CommandTracker commands : sessions) {
+                commands.lose(now, out);
+            }
             reads.forget();
         }
     }
@@ -323,13 +339,10 @@ public final class Client {
      */
     public List<Effect> received(String from, ClientRpc answer, long now) {
         List<Effect> out = new ArrayList<>();
-        if (answer instanceof ClientRpc.Outcomes outcomes) {
-            commands.outcomes(from, outcomes, now, out);
-        } else if (answer instanceof ClientRpc.Opened opened) {
-            commands.opened(from, opened, now, out);
-        } else if (answer instanceof ClientRpc.Refused refused) {
-            commands.refused(from, refused, now, out);
-        } else if (answer instanceof ClientRpc.ReadReady ready) {
+        for (CommandTracker commands : sessions) {
+            commands.received(from, answer, now, out);
+        }
+        if (answer instanceof ClientRpc.ReadReady ready) {
             reads.ready(from, ready, now, out);
         } else if (answer instanceof ClientRpc.ReadRefused refused) {
             reads.refused(refused, now);
@@ -362,7 +375,9 @@ public final class Client {
     public List<Effect> close(String why, long now) {
         List<Effect> out = new ArrayList<>();
         closed = why;
-        commands.close(why, now, out);
+        for (CommandTracker commands : sessions) {
+            commands.close(why, now, out);
+        }
         reads.close(why, out);
         if (queries != null) {
             queries.close(why, out);
@@ -373,7 +388,15 @@ public final class Client {
 
     /** {@return a view of this node's pending commands at the given monotonic time} */
     public ClientView view(long now) {
-        return ClientView.of(commands.open(), search, settings.bytesMax(), now);
+        List<CommandBacklog> backlogs =
+                Arrays.stream(sessions).map(CommandTracker::open).toList();
+        return ClientView.of(backlogs, oldestCommand(), search, settings.bytesMax(), now);
+    }
+
+    private @Nullable PendingCommand oldestCommand() {
+        PendingCommand one = sessions[0].open().oldest();
+        PendingCommand other = sessions[sessions.length - 1].open().oldest();
+        return one == null || (other != null && other.request.askedAt() - one.request.askedAt() < 0) ? other : one;
     }
 
     /**
@@ -411,7 +434,7 @@ public final class Client {
 
     /** Since when the oldest request has been waiting for another node, or {@link Deadline#NEVER}. */
     long waitingSince() {
-        PendingCommand command = commands.open().oldest();
+        PendingCommand command = oldestCommand();
         long since = Deadline.earlier(reads.waitingSince(), adminRequests.waitingSince());
         since = command == null ? since : Deadline.earlier(since, command.request.askedAt());
         return queries == null ? since : Deadline.earlier(since, queries.waitingSince());
@@ -465,8 +488,12 @@ public final class Client {
     private List<Effect> proceed(long now, List<Effect> out) {
         search.resume(now);
         if (joined && closed == null) {
-            commands.send(now, out);
-            reads.send(!commands.open().isEmpty(), now, out);
+            boolean anyPending = false;
+            for (CommandTracker commands : sessions) {
+                commands.send(now, out);
+                anyPending |= !commands.open().isEmpty();
+            }
+            reads.send(anyPending, now, out);
             if (queries != null) {
                 queries.send(now, out);
             }

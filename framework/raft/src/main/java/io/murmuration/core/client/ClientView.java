@@ -1,6 +1,7 @@
 package io.murmuration.core.client;
 
 import io.murmuration.core.model.ClientRpc.Refusal;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +25,15 @@ public record ClientView(
         @Nullable Refusal refusal,
         @Nullable String leader,
         @Nullable String lastRefusal) {
-    static ClientView of(CommandBacklog backlog, LeaderSearch search, long bytesMax, long now) {
-        PendingCommand oldest = backlog.oldest();
+    static ClientView of(
+            List<CommandBacklog> backlogs,
+            @Nullable PendingCommand oldest,
+            LeaderSearch search,
+            long bytesMax,
+            long now) {
         return new ClientView(
-                backlog.size(),
-                backlog.bytes(),
+                backlogs.stream().mapToInt(CommandBacklog::size).sum(),
+                backlogs.stream().mapToLong(CommandBacklog::bytes).sum(),
                 bytesMax,
                 oldest == null ? 0 : now - oldest.request.askedAt(),
                 oldest == null ? null : oldest.sentTo,

@@ -3,6 +3,7 @@ package io.murmuration.core.client;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.flow.FlightTime;
 import io.murmuration.core.model.flow.LoadShedder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,6 +13,7 @@ import java.util.List;
  * thread-safe.
  */
 final class CommandAdmission {
+    private final long unit;
     private final LoadShedder shedder;
     private final FlightTime flight = new FlightTime();
 
@@ -20,30 +22,50 @@ final class CommandAdmission {
 
     private boolean holdsBack;
 
+    /** How many of the unsent commands were last found to get their turn too late, and when. */
+    private int late;
+
+    private long countedAt;
+
     CommandAdmission(long electionTimeoutNanos) {
+        this.unit = electionTimeoutNanos;
         this.shedder = new LoadShedder(electionTimeoutNanos);
     }
 
-    /** Judges a new command, which would follow this many pending ones. */
-    boolean refuses(Request request, int pending, long now) {
-        long waitMax = request.deadline() - now - shedder.needed(0, request.timeout());
-        return !request.essential() && shedder.refuses(holdsBack ? pending : 0, waitMax, request.timeout(), now);
+    /** Judges a new command, which would follow the pending ones. */
+    boolean refuses(Request request, CommandBacklog backlog, int inFlight, long now) {
+        if (request.essential()) {
+            return false;
+        }
+        if (holdsBack && Math.abs(now - countedAt) >= unit / 10) {
+            countedAt = now;
+            int ahead = inFlight;
+            for (PendingCommand each = backlog.firstUnsent(); each != null; each = backlog.unsentAfter(each)) {
+                ahead += shedder.fits(ahead, waitMax(each.request, now), now) ? 1 : 0;
+            }
+            late = backlog.size() - ahead;
+        }
+        return shedder.refuses(holdsBack ? backlog.size() - late : 0, waitMax(request, now), request.timeout(), now);
+    }
+
+    private long waitMax(Request request, long now) {
+        return request.deadline() - now - shedder.needed(0, request.timeout());
     }
 
     /** Judges a command that is about to be sent behind this many others. */
     boolean isLate(PendingCommand command, int ahead, long now) {
         long expected = Math.max(flight.nanos(), ahead * shedder.interval(now));
         Request request = command.request;
-        boolean late = command.sequence <= heldTo
+        boolean refused = command.sequence <= heldTo
                 && mayRefuse(command, 0)
                 && now - request.askedAt() > request.timeout() / 2
                 && flight.nanos() > 0
                 && shedder.interval(now) > 0
                 && request.deadline() - now < shedder.needed(expected, request.timeout());
-        if (late) {
-            shedder.missed(request.timeout(), now);
+        if (refused) {
+            shedder.refused(request.timeout(), now);
         }
-        return late;
+        return refused;
     }
 
     /** Only its outcome can help the caller of a command that may be in a log. */
@@ -64,7 +86,7 @@ final class CommandAdmission {
                         new ClientRpc.TimeLeft(sequence, millis(request.deadline() - now), millis(request.timeout())));
             }
         }
-        return new ClientRpc.Deadlines(question.gatewayId(), millis(shedder.missedTimeout(now)), times);
+        return new ClientRpc.Deadlines(question.gatewayId(), 0, times);
     }
 
     private static long millis(long nanos) {
@@ -77,6 +99,9 @@ final class CommandAdmission {
 
     /** All that fits has been sent. {@code any} says whether commands remain, of which this is the last. */
     void heldBack(boolean any, long lastSequence) {
+        if (!any) {
+            shedder.emptied();
+        }
         holdsBack = any;
         heldTo = any ? lastSequence : heldTo;
     }
@@ -84,17 +109,13 @@ final class CommandAdmission {
     /** The leader has applied a command. */
     void answered(PendingCommand command, long now) {
         shedder.served(1, now - command.request.askedAt(), now);
-        ended(command.request, now);
         if (command.batch != null) {
             var unused = flight.ended(command.batch.number, now);
         }
     }
 
-    /** A command has an outcome, or has timed out. */
-    void ended(Request request, long now) {
-        if (request.essential() && holdsBack) {
-            shedder.essentialWaits(now - request.askedAt(), now);
-        }
+    Duration retryAfter(Request request, long now) {
+        return shedder.retryAfter(request.timeout(), now);
     }
 
     /** Whether commands wait for a leader that is answering earlier ones. */

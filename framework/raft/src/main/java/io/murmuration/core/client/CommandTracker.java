@@ -88,8 +88,8 @@ final class CommandTracker {
             out.add(new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after));
             return;
         }
-        if (search.known() && admission.refuses(request, backlog.size(), now)) {
-            out.add(tooLate(request));
+        if (search.known() && admission.refuses(request, backlog, inFlight.size(), now)) {
+            out.add(tooLate(request, null, now));
             return;
         }
         backlog.add(new PendingCommand(request, command, nextSequence++));
@@ -137,7 +137,7 @@ final class CommandTracker {
         for (PendingCommand command : commands) {
             if (admission.isLate(command, ahead, now)) {
                 remove(command);
-                out.add(tooLate(command.request));
+                out.add(tooLate(command.request, null, now));
             } else {
                 ahead++;
             }
@@ -145,10 +145,13 @@ final class CommandTracker {
         return backlog.size() < before;
     }
 
-    private Effect.Fail tooLate(Request request) {
-        Duration after = settings.electionTimeout();
+    private Effect.Fail tooLate(Request request, @Nullable String cause, long now) {
+        Duration after = admission.retryAfter(request, now);
         return new Effect.Fail(
-                request.number(), Failure.OVERLOADED, ErrorMessages.tooLate(settings.group(), request, after), after);
+                request.number(),
+                Failure.OVERLOADED,
+                ErrorMessages.tooLate(settings.group(), request, cause, after),
+                after);
     }
 
     /**
@@ -212,7 +215,18 @@ final class CommandTracker {
 
     // ---- replies
 
-    void opened(String from, ClientRpc.Opened opened, long now, List<Effect> out) {
+    /** Ignores what is not a reply to this session. */
+    void received(String from, ClientRpc answer, long now, List<Effect> out) {
+        if (answer instanceof ClientRpc.Outcomes outcomes) {
+            outcomes(from, outcomes, now, out);
+        } else if (answer instanceof ClientRpc.Opened opened) {
+            opened(from, opened, now, out);
+        } else if (answer instanceof ClientRpc.Refused refused) {
+            refused(from, refused, now, out);
+        }
+    }
+
+    private void opened(String from, ClientRpc.Opened opened, long now, List<Effect> out) {
         if (!opened.gatewayId().equals(gatewayId) || (session != 0 && !mustRenew(now))) {
             return;
         }
@@ -232,7 +246,7 @@ final class CommandTracker {
         search.answeredBy(from);
     }
 
-    void outcomes(String from, ClientRpc.Outcomes outcomes, long now, List<Effect> out) {
+    private void outcomes(String from, ClientRpc.Outcomes outcomes, long now, List<Effect> out) {
         if (!outcomes.gatewayId().equals(gatewayId) || session == 0 || outcomes.session() != session) {
             return;
         }
@@ -284,7 +298,7 @@ final class CommandTracker {
         }
     }
 
-    void refused(String from, ClientRpc.Refused refused, long now, List<Effect> out) {
+    private void refused(String from, ClientRpc.Refused refused, long now, List<Effect> out) {
         if (!refused.gatewayId().equals(gatewayId)) {
             return;
         }
@@ -310,7 +324,7 @@ final class CommandTracker {
             boolean late = refused.refusal() == ClientRpc.Refusal.TOO_LATE;
             if (late && !command.copies.mayTakeEffect()) {
                 remove(command);
-                out.add(tooLate(command.request));
+                out.add(tooLate(command.request, refused.leader(), now));
             } else if (open && refused.refusal() == ClientRpc.Refusal.UNKNOWN_TYPE) {
                 unsupported(command, from, now, out);
             } else if (open) {
@@ -389,7 +403,6 @@ final class CommandTracker {
     void expire(long now, String notJoined, List<Effect> out) {
         PendingCommand command = backlog.nextToExpire();
         while (command != null && Deadline.due(command.request.deadline(), now)) {
-            admission.ended(command.request, now);
             remove(command);
             if (command.copies.mayTakeEffect()) {
                 unknown(command, now, "no outcome arrived before the deadline", out);
@@ -424,7 +437,7 @@ final class CommandTracker {
             return new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, settings.retryAfter(0));
         }
         if (search.known() && admission.isBusy(now)) {
-            return tooLate(request);
+            return tooLate(request, null, now);
         }
         String sentence = search.known() && !inFlight.isEmpty()
                 ? ErrorMessages.behindOthers(group, request, search, now)

@@ -94,10 +94,14 @@ final class ErrorMessages {
     }
 
     /** Under overload most requests get this, so it avoids the cost of a format. */
-    static String tooLate(String group, Request request, Duration after) {
-        return "Group " + group + " gets more commands than it can answer within their timeout ("
-                + millis(request.timeout()) + " ms). This one was not applied. Retry in " + after.toMillis()
-                + " ms or later, or reduce the load.";
+    static String tooLate(String group, Request request, @Nullable String cause, Duration after) {
+        String timeout = " timeout (" + millis(request.timeout()) + " ms)";
+        String retry = " This one was not applied. Retry in " + after.toMillis() + " ms or later";
+        return cause == null
+                ? "Group " + group + " gets more commands than it can answer within their" + timeout + "." + retry
+                        + ", or reduce the load."
+                : "Group " + group + " cannot answer commands within their" + timeout + ", because " + cause + "."
+                        + retry + ". If this lasts, run explain on the leader.";
     }
 
     static String noLeader(String group, Request request, LeaderSearch search, long now) {

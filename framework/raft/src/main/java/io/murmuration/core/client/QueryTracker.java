@@ -337,7 +337,9 @@ final class QueryTracker {
         if (refused.refusal() == ClientRpc.Refusal.OVERLOADED) {
             overloaded.add(from);
         }
-        asked.refused = refused;
+        // The attempt that follows an overload may fail only because it has so little time left.
+        asked.refused =
+                asked.refused != null && asked.refused.refusal() == Refusal.OVERLOADED ? asked.refused : refused;
         asked.refusals++;
         asked.waiting = false;
         timers.remove(asked);

@@ -20,9 +20,8 @@ final class BatchGate {
     private final DiskQuorum disks;
     private final DeadlineCheck deadlines;
     private final Pipeline batches = new Pipeline();
-    private final FoldWindow folds;
+    private final LogWindow window;
     private final FoldPacer pacer;
-    private final CommitWindow commits;
 
     /** How many entries the last batch of proposals had; 0 if it was full. */
     private int lastSize;
@@ -46,7 +45,7 @@ final class BatchGate {
      *
      * @param dryRunUnder the free disk space that its dry run must assume, or null if it is appended without one
      */
-    record Permit(int entries, long bytes, @Nullable DiskShortage dryRunUnder) {}
+    record Permit(int entries, @Nullable DiskShortage dryRunUnder) {}
 
     /** {@code first} is the index of the term's first entry. */
     BatchGate(
@@ -61,9 +60,8 @@ final class BatchGate {
         this.holders = holders;
         this.disks = disks;
         this.deadlines = deadlines;
-        this.folds = new FoldWindow(state.settings().timeoutNanos(), first);
+        this.window = new LogWindow(state.settings().timeoutNanos(), first);
         this.pacer = new FoldPacer(state.settings().timeoutNanos());
-        this.commits = new CommitWindow(state.settings().timeoutNanos());
     }
 
     /** Permits the next batch, which must then begin. Returns null if there is none, or {@link #heldBy} holds it. */
@@ -79,10 +77,10 @@ final class BatchGate {
             return null;
         }
         long last = state.tail().lastIndex();
-        int foldable = state.measuresFolds() ? folds.room(last - state.applied()) : Integer.MAX_VALUE;
-        int entries = state.measuresFolds() ? Math.min(foldable, commits.room(last - state.commit())) : foldable;
+        long unapplied = last - state.applied();
+        int entries = state.measuresFolds() ? window.room(unapplied) : Integer.MAX_VALUE;
         if (entries == 0) {
-            return backlog(foldable == 0 ? HoldReason.FOLDS : HoldReason.COMMITS, now);
+            return backlog(last - state.commit() > unapplied / 2 ? HoldReason.COMMITS : HoldReason.FOLDS, now);
         }
         DiskShortage shortage = disks.shortage(now);
         boolean dryRuns = state.dryRuns() || shortage.limitsGrowth();
@@ -90,12 +88,11 @@ final class BatchGate {
         if (!dryRuns && pacer.holdsBack(now)) {
             return backlog(HoldReason.LAGGING_MEMBER, now);
         }
-        folds.began(last + 1, now);
         if (dryRuns && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE) {
             return nextDryRun(entries, shortage, now);
         }
         holders.dryRun().end(state);
-        return new Permit(entries, Leader.BATCH_BYTES, null);
+        return permit(entries, null, now);
     }
 
     private @Nullable Permit nextDryRun(int entries, DiskShortage shortage, long now) {
@@ -110,7 +107,12 @@ final class BatchGate {
             dryRun.postpone(state.settings().timeoutNanos(), now);
             return backlog(noRoom, now);
         }
-        return new Permit(Math.min(entries, PendingDryRun.ENTRIES_MAX), Leader.BATCH_BYTES, shortage);
+        return permit(Math.min(entries, PendingDryRun.ENTRIES_MAX), shortage, now);
+    }
+
+    private Permit permit(int entries, @Nullable DiskShortage dryRunUnder, long now) {
+        window.began(now);
+        return new Permit(entries, dryRunUnder);
     }
 
     private @Nullable HoldReason awaitedBeforeDryRun() {
@@ -172,20 +174,18 @@ final class BatchGate {
     void appended(long now) {
         long last = state.tail().lastIndex();
         batches.sent(last, now);
-        commits.appended(last, state.commit(), now);
-        folds.appended(last, now);
+        window.appended(last, state.applied(), now);
     }
 
     void committed(long commit, long now) {
         batches.answered(commit, now);
-        commits.committed(commit, now);
-        folds.committed(commit, now);
+        window.committed(commit, now);
     }
 
     /** The Machine has spent this time on folds. Returns whether a batch has waited for them. */
     boolean folded(long busyNanos, long now) {
-        boolean waited = folds.isFull();
-        folds.applied(state.applied(), busyNanos, now);
+        boolean waited = window.isFull();
+        window.applied(state.applied(), busyNanos, now);
         pacer.folded(busyNanos, now);
         return waited;
     }
@@ -206,6 +206,6 @@ final class BatchGate {
 
     /** The time from leaving the queue to being applied. */
     long latency() {
-        return folds.latency();
+        return window.latency();
     }
 }

@@ -1,6 +1,6 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.log.QueuedMessage.Kind;
 import io.murmuration.core.model.flow.LoadShedder;
 import io.murmuration.core.model.time.Deadline;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ final class DeadlineCheck {
     private long refusedAt = Deadline.NEVER;
     private int lastBatch;
 
-    /** How many entries the current check has kept. */
+    /** How many commands of callers the current check has kept, and expects to be served. */
     private long ahead;
 
     /** What a Gateway has said about a command, on this node's clock. */
@@ -47,10 +47,12 @@ final class DeadlineCheck {
         this.shedder = new LoadShedder(unit);
     }
 
-    /** A batch has left the queue. */
+    /** A batch has left the queue, with so many commands of callers. Their rate reflects the turns of other work. */
     void taken(int count, long waitedNanos, long now) {
-        lastBatch = count;
-        shedder.served(count, waitedNanos, now);
+        if (count > 0) {
+            lastBatch = count;
+            shedder.served(count, waitedNanos, now);
+        }
         if (proposals.isEmpty()) {
             checkAt = Deadline.NEVER;
         } else {
@@ -63,13 +65,6 @@ final class DeadlineCheck {
         checkAt = checkAt == Deadline.NEVER ? Deadline.after(now, unit / 10) : checkAt;
     }
 
-    void told(ClientRpc.Deadlines message, long now) {
-        proposals.setDeadlines(message);
-        if (message.missedTimeoutMillis() > 0) {
-            shedder.missed(message.missedTimeoutMillis() * 1_000_000, now);
-        }
-    }
-
     long wakeAt() {
         return checkAt;
     }
@@ -80,15 +75,15 @@ final class DeadlineCheck {
      * @param reserved how many entries are in a dry run, and must stay
      * @param latency the time from leaving the queue to being applied
      */
-    void wake(int reserved, long latency, long now) {
+    void wake(int reserved, long latency, @Nullable HoldReason heldBy, long now) {
         if (!Deadline.due(checkAt, now)) {
             return;
         }
         int before = proposals.size();
         if (proposals.waitedNanos(now) >= unit / 10) {
-            proposals.firstEssential().ifPresent(message -> shedder.essentialWaits(now - message.queuedAt, now));
-            ahead = reserved;
-            proposals.shed(state, reserved, due -> isLate(due, latency, now));
+            ahead = 0;
+            String cause = heldBy == null || heldBy.isOrdinary() ? null : heldBy.clause();
+            proposals.shed(state, reserved, cause, (kind, due) -> isLate(kind, due, latency, now));
             proposals.askForDeadlines(state, unit / 2, now);
         }
         checkAt = proposals.isEmpty() ? Deadline.NEVER : Deadline.after(now, unit / 25);
@@ -100,23 +95,23 @@ final class DeadlineCheck {
         return refusedAt == Deadline.NEVER ? -1 : now - refusedAt;
     }
 
-    private boolean isLate(@Nullable Due due, long latency, long now) {
+    private boolean isLate(Kind kind, @Nullable Due due, long latency, long now) {
+        boolean counts = kind == Kind.CALLER;
         if (due != null) {
             long waitMax = due.at - now - shedder.needed(latency, due.timeout);
             if (waitMax < 0) {
-                if (due.admitted && shedder.interval(now) > 0) {
-                    shedder.missed(due.timeout, now);
-                }
+                shedder.refused(due.timeout, now);
                 return true;
             }
             // The next batch is always filled, because smaller ones would lower the rate.
-            if (!due.admitted
-                    && shedder.refuses(ahead < FEW_ENTRIES ? 0 : ahead - lastBatch, waitMax, due.timeout, now)) {
+            long waitsFor = ahead < FEW_ENTRIES ? 0 : ahead - lastBatch;
+            if (counts && !due.admitted && shedder.refuses(waitsFor, waitMax, due.timeout, now)) {
                 return true;
             }
             due.admitted = true;
+            counts &= shedder.fits(waitsFor, waitMax, now);
         }
-        ahead++;
+        ahead += counts ? 1 : 0;
         return false;
     }
 }

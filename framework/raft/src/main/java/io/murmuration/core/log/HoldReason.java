@@ -24,6 +24,11 @@ public enum HoldReason {
         this.clause = clause;
     }
 
+    /** Whether it says no more than that the leader is busy. */
+    boolean isOrdinary() {
+        return this == PIPELINE || this == FOLDS || this == DRY_RUN;
+    }
+
     /** Follows "The commands wait, because". */
     public String clause() {
         return clause;

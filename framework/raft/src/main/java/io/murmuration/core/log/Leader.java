@@ -1,6 +1,6 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.log.QueuedMessage.Kind;
 import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.ClientRpc.Open;
 import io.murmuration.core.model.ClientRpc.Proposal;
@@ -58,9 +58,6 @@ final class Leader {
 
     /** How many reads may wait for the first commit of the term. */
     static final int READS_MAX = 1_024;
-
-    /** How many commands at least follow each batch of a long wave of timers or results of effects. */
-    private static final int CALLERS_TURN_MIN = 16;
 
     private final LogState state;
     private final Proposals proposals;
@@ -416,9 +413,9 @@ final class Leader {
         for (BatchGate.Permit permit = gate.next(now); permit != null; permit = gate.next(now)) {
             DiskShortage shortage = permit.dryRunUnder();
             if (shortage == null) {
-                append(takeBatch(permit.bytes(), permit.entries(), now), now);
+                append(takeBatch(permit.entries(), now), now);
             } else {
-                List<Entry> next = proposals.peek(state.tail().lastIndex(), term, permit.bytes(), permit.entries());
+                List<Entry> next = proposals.peek(state.tail().lastIndex(), term, BATCH_BYTES, permit.entries());
                 state.emit(new Effect.RunDry(
                         dryRun.request(next, rollout.voters(now)).under(shortage)));
                 dryRun.expectBy(
@@ -441,20 +438,18 @@ final class Leader {
         } else if (result.successors() != null) {
             rollout.deferred(result.successors(), now);
         } else {
-            append(PendingDryRun.decided(takeBatch(BATCH_BYTES, result.count(), now), result), now);
+            append(PendingDryRun.decided(takeBatch(result.count(), now), result), now);
         }
         flush(now);
     }
 
-    private List<Entry> takeBatch(long bytesMax, int countMax, long now) {
-        long waited = proposals.waitedNanos(now);
-        boolean own = proposals.beginsWithOwn();
-        List<Entry> batch = proposals.take(state.tail().lastIndex(), term, bytesMax, countMax);
+    private List<Entry> takeBatch(int countMax, long now) {
+        int callers = proposals.size(Kind.CALLER);
+        long waited = proposals.waitedNanos(Kind.CALLER, now);
+        List<Entry> batch = proposals.take(state.tail().lastIndex(), term, BATCH_BYTES, countMax);
         gate.taken(batch.size());
-        if (own && proposals.beginsWithOwn() && waited >= state.settings().timeoutNanos() / 5) {
-            proposals.promoteCallers(Math.max(CALLERS_TURN_MIN, batch.size()));
-        }
-        deadlines.taken(batch.size(), waited, now);
+        proposals.passTurn(state.settings().timeoutNanos() / 5, now);
+        deadlines.taken(callers - proposals.size(Kind.CALLER), waited, now);
         return batch;
     }
 
@@ -492,10 +487,6 @@ final class Leader {
         if (gate.folded(busyNanos, now)) {
             flush(now);
         }
-    }
-
-    void deadlines(ClientRpc.Deadlines message, long now) {
-        deadlines.told(message, now);
     }
 
     /** Called when more of this node's log has become durable. */
@@ -550,7 +541,7 @@ final class Leader {
     }
 
     void wake(long now) {
-        deadlines.wake(dryRun.reserved(), gate.latency(), now);
+        deadlines.wake(dryRun.reserved(), gate.latency(), gate.heldBy(), now);
         replication.wake(now);
         coordinator.wake(now);
         activation.step(now);

@@ -1,5 +1,6 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.log.QueuedMessage.Kind;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Open;
 import io.murmuration.core.model.ClientRpc.Proposal;
@@ -21,12 +22,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.function.LongUnaryOperator;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +63,9 @@ final class Proposals {
     private final Map<UUID, ArrayDeque<QueuedMessage>> uncommitted = new HashMap<>();
 
     private int queued;
+    private int queuedOwn;
+    private int queuedEssential;
+    private Kind lastTaken = Kind.CALLER;
     private long queueBytes;
     private boolean flushAsked;
 
@@ -104,6 +107,14 @@ final class Proposals {
     /** How many entries wait in the queue. */
     int size() {
         return queued;
+    }
+
+    int size(Kind kind) {
+        return switch (kind) {
+            case CALLER -> queued - queuedOwn - queuedEssential;
+            case OWN -> queuedOwn;
+            case ESSENTIAL -> queuedEssential;
+        };
     }
 
     long queueBytes() {
@@ -153,7 +164,10 @@ final class Proposals {
             Encoded command = logsSources ? proposal.command() : SourcedCommand.unwrap(proposal.command());
             payloads.add(new Payload.Proposed(message.session(), proposal.sequence(), message.lowest(), command));
         }
-        QueuedMessage copy = new QueuedMessage(node, message.gatewayId(), message.batch(), at, sequences, payloads);
+        // The messages of one session must not overtake each other.
+        Kind kind = earlier == null ? Kind.of(fresh) : earlier.element().kind;
+        QueuedMessage copy =
+                new QueuedMessage(kind, node, message.gatewayId(), message.batch(), at, sequences, payloads);
         copy.highestSequence = highest;
         uncommitted
                 .computeIfAbsent(copy.gatewayId, gatewayId -> new ArrayDeque<>(2))
@@ -188,58 +202,55 @@ final class Proposals {
 
     void add(String node, Open message, Moment at) {
         Payload open = new Payload.OpenSession(message.gatewayId(), node);
-        enqueue(new QueuedMessage(node, message.gatewayId(), message.batch(), at, List.of(), List.of(open)));
+        enqueue(new QueuedMessage(
+                Kind.ESSENTIAL, node, message.gatewayId(), message.batch(), at, List.of(), List.of(open)));
     }
 
     /** Queues entries that the Machine has requested. */
     void add(List<Payload> payloads, Moment at) {
-        enqueue(new QueuedMessage("", MACHINE, 0, at, List.of(), payloads));
+        enqueue(new QueuedMessage(Kind.OWN, "", MACHINE, 0, at, List.of(), payloads));
     }
 
     /** Queues an entry of the Machine before all others. No dry run may be in flight. */
     void addFirst(Payload payload, Moment at) {
-        QueuedMessage copy = new QueuedMessage(
-                "",
-                MACHINE,
-                0,
-                queue.isEmpty() ? at : new Moment(queue.element().queuedAt, queue.element().millis),
-                List.of(),
-                List.of(payload));
+        Moment stamp = queue.isEmpty() ? at : queue.element().stamp;
+        QueuedMessage copy = new QueuedMessage(Kind.OWN, "", MACHINE, 0, stamp, List.of(), List.of(payload));
         queue.addFirst(copy);
         count(copy, 1);
     }
 
-    /** Whether the first entry is one of the Machine's. */
-    boolean beginsWithOwn() {
-        return !queue.isEmpty() && queue.element().node.isEmpty();
+    /**
+     * Moves the kind of work that was taken last behind the others, if anything has waited this long. No dry run may be
+     * in flight.
+     */
+    void passTurn(long waitedNanosMin, long now) {
+        int behind = size(lastTaken);
+        if (behind == 0 || behind == queued || waitedNanos(now) < waitedNanosMin) {
+            return;
+        }
+        List<QueuedMessage> overtaken = new ArrayList<>();
+        queue.removeIf(copy -> copy.kind == lastTaken && overtaken.add(copy));
+        // The log would take a long step back in time for a change of the clock, and count that time twice.
+        Moment latest = queue.getLast().stamp;
+        overtaken.forEach(copy -> copy.stamp = latest.nanos() - copy.stamp.nanos() > 0 ? latest : copy.stamp);
+        queue.addAll(overtaken);
     }
 
-    /** Moves the Gateways' next messages, with at least so many entries, to the front. No dry run may be in flight. */
-    void promoteCallers(int count) {
-        ArrayDeque<QueuedMessage> own = new ArrayDeque<>();
-        ArrayDeque<QueuedMessage> callers = new ArrayDeque<>();
-        for (int left = count; left > 0 && !queue.isEmpty(); ) {
-            QueuedMessage next = queue.remove();
-            (next.node.isEmpty() ? own : callers).push(next);
-            left -= next.node.isEmpty() ? 0 : next.payloads.size();
-        }
-        for (QueuedMessage overtaken : own) {
-            // The log would take a long step back in time for a change of the clock, and count that time twice.
-            if (!callers.isEmpty() && callers.element().queuedAt - overtaken.queuedAt > 0) {
-                overtaken.millis = callers.element().millis;
-            }
-            queue.push(overtaken);
-        }
-        callers.forEach(queue::push);
-    }
-
-    /** How long the first entry has been in the queue, or 0. */
+    /** How long the oldest entry has been in the queue, or 0. */
     long waitedNanos(long now) {
-        return queue.isEmpty() ? 0 : now - queue.element().queuedAt;
+        return Math.max(
+                waitedNanos(Kind.CALLER, now), Math.max(waitedNanos(Kind.OWN, now), waitedNanos(Kind.ESSENTIAL, now)));
     }
 
-    Optional<QueuedMessage> firstEssential() {
-        return queue.stream().filter(QueuedMessage::isEssential).findFirst();
+    long waitedNanos(Kind kind, long now) {
+        if (size(kind) > 0) {
+            for (QueuedMessage copy : queue) {
+                if (copy.kind == kind) {
+                    return now - copy.queuedAt;
+                }
+            }
+        }
+        return 0;
     }
 
     /** Asks each Gateway for the deadlines that are missing, and again after an interval. */
@@ -272,8 +283,14 @@ final class Proposals {
 
     /**
      * Tests the Gateways' entries after the first {@code reserved} of the queue, and definitely refuses the late ones.
+     *
+     * @param cause what the queue waits for, as a clause for the callers; null if it is simply too long
      */
-    void shed(LogState state, int reserved, Predicate<DeadlineCheck.@Nullable Due> isLate) {
+    void shed(
+            LogState state,
+            int reserved,
+            @Nullable String cause,
+            BiPredicate<Kind, DeadlineCheck.@Nullable Due> isLate) {
         int skipped = 0;
         int before = queued;
         Map<Long, List<Long>> late = new TreeMap<>();
@@ -283,14 +300,13 @@ final class Proposals {
             if (copy.node.isEmpty()) {
                 continue;
             }
-            copy.removeLate(copy.taken + skips, isLate, at -> {
+            copy.removeLate(copy.taken + skips, due -> isLate.test(copy.kind, due), at -> {
                 late.computeIfAbsent(copy.batchAt(at), batch -> new ArrayList<>())
                         .add(copy.sequences.get(at));
-                queued--;
-                queueBytes -= size(copy.payloads.get(at));
+                count(copy.kind, copy.payloads.get(at), -1);
             });
             late.forEach((batch, sequences) -> state.emit(new Effect.Answer(
-                    copy.node, new Refused(copy.gatewayId, batch, sequences, Refusal.TOO_LATE, null, true))));
+                    copy.node, new Refused(copy.gatewayId, batch, sequences, Refusal.TOO_LATE, cause, true))));
             late.clear();
         }
         if (queued < before) {
@@ -311,7 +327,7 @@ final class Proposals {
                     return batch;
                 }
                 copy.peeked = true;
-                batch.add(new Entry(new EntryId(lastIndex + batch.size() + 1, term), copy.millis, payload));
+                batch.add(new Entry(new EntryId(lastIndex + batch.size() + 1, term), copy.stamp.millis(), payload));
             }
         }
         return batch;
@@ -330,9 +346,11 @@ final class Proposals {
                 long size = ENTRY_BYTES + payload.size();
                 full = batch.size() == countMax || (!batch.isEmpty() && bytes + size > bytesMax);
                 if (!full) {
-                    batch.add(new Entry(new EntryId(lastIndex + batch.size() + 1, term), copy.millis, payload));
+                    batch.add(new Entry(new EntryId(lastIndex + batch.size() + 1, term), copy.stamp.millis(), payload));
                     bytes += size;
                     copy.taken++;
+                    count(copy.kind, payload, -1);
+                    lastTaken = copy.kind;
                 }
             }
             if (copy.taken > from) {
@@ -343,8 +361,6 @@ final class Proposals {
             }
             queue.remove();
         }
-        queued -= batch.size();
-        queueBytes -= bytes;
         return List.copyOf(batch);
     }
 
@@ -379,6 +395,8 @@ final class Proposals {
         queue.clear();
         uncommitted.clear();
         queued = 0;
+        queuedOwn = 0;
+        queuedEssential = 0;
         queueBytes = 0;
     }
 
@@ -423,10 +441,16 @@ final class Proposals {
 
     /** Adds a whole message to the size of the queue, or with a sign of -1 subtracts it. */
     private void count(QueuedMessage copy, int sign) {
-        queued += sign * copy.payloads.size();
         for (Payload payload : copy.payloads) {
-            queueBytes += sign * (ENTRY_BYTES + payload.size());
+            count(copy.kind, payload, sign);
         }
+    }
+
+    private void count(Kind kind, Payload payload, int sign) {
+        queued += sign;
+        queuedOwn += kind == Kind.OWN ? sign : 0;
+        queuedEssential += kind == Kind.ESSENTIAL ? sign : 0;
+        queueBytes += sign * size(payload);
     }
 
     private static void refuse(

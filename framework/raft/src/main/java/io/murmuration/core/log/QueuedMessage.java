@@ -2,7 +2,6 @@ package io.murmuration.core.log;
 
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Payload;
-import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.time.Deadline;
@@ -17,13 +16,37 @@ import org.jspecify.annotations.Nullable;
 
 /** One message of a Gateway. Its payloads follow each other in the queue of {@link Proposals}. */
 final class QueuedMessage {
+    /** The kinds of work that take turns in the queue. */
+    enum Kind {
+        /** The commands of ordinary callers. */
+        CALLER,
+        /** Timers, results of effects and other entries of the Machine. */
+        OWN,
+        /** New sessions, and the commands of other shards and of operators. */
+        ESSENTIAL;
+
+        /** A Gateway sends essential commands in a session of their own, unless its release is older. */
+        static Kind of(List<ClientRpc.Proposal> proposals) {
+            for (ClientRpc.Proposal each : proposals) {
+                if (!SourcedCommand.hasDependency(each.command()) && SystemCommand.of(each.command()) == null) {
+                    return CALLER;
+                }
+            }
+            return ESSENTIAL;
+        }
+    }
+
+    final Kind kind;
     final String node;
     final UUID gatewayId;
     final long batch;
     final long queuedAt;
     final List<Long> sequences;
     final List<Payload> payloads;
-    long millis;
+
+    /** The timestamp of its entries: when it has arrived, or the last message that has overtaken it. */
+    Moment stamp;
+
     int taken;
     /** Whether a dry run has included it, so that it must stay in the queue. */
     boolean peeked;
@@ -39,31 +62,24 @@ final class QueuedMessage {
 
     long askedLastAt;
 
-    /** Null until it is needed. */
-    private @Nullable Boolean essential;
-
-    /** The known deadlines, by sequence number. */
     private Map<Long, DeadlineCheck.Due> deadlines = Map.of();
 
-    QueuedMessage(String node, UUID gatewayId, long batch, Moment at, List<Long> sequences, List<Payload> payloads) {
+    QueuedMessage(
+            Kind kind,
+            String node,
+            UUID gatewayId,
+            long batch,
+            Moment at,
+            List<Long> sequences,
+            List<Payload> payloads) {
         this.node = node;
         this.gatewayId = gatewayId;
         this.batch = batch;
-        this.millis = at.millis();
+        this.kind = kind;
+        this.stamp = at;
         this.queuedAt = at.nanos();
         this.sequences = sequences;
         this.payloads = payloads;
-    }
-
-    /** Whether it has a command of an operator or of another shard. */
-    boolean isEssential() {
-        if (essential == null) {
-            essential = payloads.stream()
-                    .anyMatch(payload -> payload instanceof Payload.Proposed proposed
-                            && (SourcedCommand.sourceOf(proposed.command()) instanceof Source.Dependency
-                                    || SystemCommand.of(proposed.command()) != null));
-        }
-        return essential;
     }
 
     long batchAt(int position) {

@@ -192,7 +192,7 @@ public final class ReplicatedLog {
     /** Records the deadlines of queued commands. */
     public void deadlines(ClientRpc.Deadlines message, long now) {
         if (leader != null) {
-            leader.deadlines(message, now);
+            proposals.setDeadlines(message);
         }
     }
 
@@ -474,6 +474,11 @@ public final class ReplicatedLog {
     /** Makes a leader limit its unapplied entries. From then on, {@link #folded} must follow {@link #applied}. */
     public void measureFolds() {
         state.measureFolds();
+    }
+
+    /** {@return for how long the oldest proposal has been in the leader's queue, or 0} */
+    public long queuedNanos(long now) {
+        return proposals.waitedNanos(now);
     }
 
     /** Records the time that the Machine has spent on folds and dry runs since its last report. */

@@ -73,7 +73,8 @@ public sealed interface ClientRpc extends Rpc {
      *
      * @param batch the number of the refused {@link Propose} or {@link Open}
      * @param sequences the sequence numbers of the refused commands; empty for an {@link Open}
-     * @param leader the leader's node, or null if it is unknown
+     * @param leader the leader's node, or null if it is unknown; with {@link Refusal#TOO_LATE}, a clause that says what
+     *     the queue waits for, or null
      * @param surely true if this copy was never appended, or can never commit because another entry is committed at its
      *     index; false if the node lost leadership with the entry in its log, so that it may still commit
      */
@@ -122,7 +123,7 @@ public sealed interface ClientRpc extends Rpc {
     /**
      * Lets the leader refuse queued commands that it cannot answer in time. Sent to a Log that has asked for it.
      *
-     * @param missedTimeoutMillis the timeout that the Gateway's own queue cannot meet, or 0
+     * @param missedTimeoutMillis always 0; only release 0.5.0 uses it
      */
     record Deadlines(UUID gatewayId, long missedTimeoutMillis, List<TimeLeft> commands) implements ClientRpc {
         public Deadlines {

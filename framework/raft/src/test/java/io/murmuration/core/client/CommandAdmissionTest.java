@@ -91,6 +91,16 @@ final class CommandAdmissionTest {
     }
 
     @Test
+    void commandsThatCannotFinishDoNotKeepOutLaterOnes() {
+        run(1, 300 * CAPACITY);
+        run(50, 0);
+        run(30, CAPACITY / 10);
+        run(110, 0);
+
+        assertThat(failures).allMatch(each -> each.number() <= 300 * CAPACITY + 1);
+    }
+
+    @Test
     void aPauseOfTheLeaderIsNoOverload() {
         run(20, CAPACITY / 2);
         run(1, 20 * CAPACITY);
@@ -102,7 +112,7 @@ final class CommandAdmissionTest {
     }
 
     @Test
-    void anEssentialCommandPassesAnOverload() {
+    void anEssentialCommandPassesAnOverloadInItsOwnSession() {
         run(200, 3 * CAPACITY);
         while (driver.take().stream().noneMatch(Effect.Fail.class::isInstance)) {
             driver.askWithoutFlush(Driver.COMMAND, TIMEOUT);
@@ -110,9 +120,11 @@ final class CommandAdmissionTest {
 
         driver.did(driver.client.ask(
                 new Request(-1, driver.now, driver.now + TIMEOUT.toNanos(), true), Driver.COMMAND, driver.now));
-        run(110, 0);
+        driver.did(driver.client.flush(driver.now));
+        ClientRpc.Open open = driver.sent(ClientRpc.Open.class);
+        driver.answer("n2", new ClientRpc.Opened(open.gatewayId(), 41));
 
-        assertThat(failures).noneMatch(each -> each.number() == -1);
+        assertThat(driver.sent(ClientRpc.Propose.class).session()).isEqualTo(41);
     }
 
     @Test

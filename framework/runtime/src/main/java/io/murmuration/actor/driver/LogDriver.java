@@ -21,6 +21,7 @@ import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.PeerNotices;
+import io.murmuration.core.model.time.Deadline;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ public final class LogDriver {
     private final ReplySender replies;
     private final Port port;
     private final WakeTimer timer;
+    private final FoldTurn foldTurn = new FoldTurn();
     private final EvictionShares budget;
     private final EvictionShares.Part memory;
     private final LogDiskBudget.Part disk;
@@ -94,7 +96,11 @@ public final class LogDriver {
             perform(core.share(share, budget.isFull(), host.nanos()));
             memory.count(core.chargedBytes());
         }
-        timer.ensure(core.wakeAt());
+        MachineMessage resume = foldTurn.hasBegun() ? foldTurn.end(core.queuedNanos(now), now) : null;
+        if (resume != null) {
+            host.toMachine(resume);
+        }
+        timer.ensure(Deadline.earlier(core.wakeAt(), foldTurn.wakeAt()));
     }
 
     private void followDisk(DiskSpace.Claim claim, long now) {
@@ -136,6 +142,7 @@ public final class LogDriver {
             if (m.results() != null) {
                 core.noteResults(m.results().results(), m.results().followsSnapshot());
             }
+            foldTurn.folded(m.busyNanos());
             perform(core.applied(m.index()));
             return core.folded(m.busyNanos(), now);
         } else if (message instanceof StoreMessage.EntriesRead m) {
@@ -234,6 +241,8 @@ public final class LogDriver {
             core.members().foreignNode(m.node(), m.group());
         } else if (message instanceof LogMessage.RequireDryRuns m) {
             core.requireDryRuns(m.required());
+        } else if (message instanceof LogMessage.ReadsYield m) {
+            foldTurn.begin(m, now);
         } else if (message instanceof LogMessage.StateMeasured m) {
             measured = m;
         } else if (message instanceof LogMessage.Notices m) {

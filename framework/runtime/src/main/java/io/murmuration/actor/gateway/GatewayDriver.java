@@ -28,7 +28,6 @@ import io.murmuration.actor.wait.WaitDriver;
 import io.murmuration.actor.watch.Subscriptions;
 import io.murmuration.core.apply.IndexedReply;
 import io.murmuration.core.apply.KeyLookup;
-import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.ClientSettings;
 import io.murmuration.core.client.ClientView;
@@ -407,8 +406,9 @@ public final class GatewayDriver implements ClientDriver.Host {
     private void reportDelays() {
         reportsDelays = false;
         long now = nanos();
+        boolean queueMoves = readQueue != null && readQueue.isMoving(now);
         for (PendingRead read : reads.values()) {
-            if (!replicaUp || read.reportDelay(group, activity, leads.get(), now)) {
+            if (!replicaUp || read.reportDelay(group, activity, leads.get(), queueMoves, now)) {
                 reportDelaysLater();
             }
         }
@@ -805,11 +805,11 @@ public final class GatewayDriver implements ClientDriver.Host {
     }
 
     /** After a restart of the replica, the client hands the unanswered reads over again by itself. */
-    private Consumer<Consumer<ReadContext>> resumption() {
+    private Consumer<LogMessage.ReadsYield> resumption() {
         long starts = replicaStarts;
-        return rest -> port.tell(new GatewayMessage.Task("resume reads", () -> {
+        return turn -> port.tell(new GatewayMessage.Task("resume reads", () -> {
             if (replicaUp && starts == replicaStarts) {
-                host.toMachine(new MachineMessage.Read(0, rest));
+                host.toLog(turn);
             }
         }));
     }

@@ -87,14 +87,18 @@ final class PendingRead {
      * Sends a remote caller the reason for the delay once half of its timeout has passed. A message sent at the
      * deadline would arrive after the caller has given up.
      *
+     * @param queueMoves whether other reads are being served. The caller would send a query that only waits for those
+     *     to another node, and both would run it
      * @return whether a report may still be due later
      */
-    boolean reportDelay(String group, MachineActivity activity, boolean leads, long now) {
+    boolean reportDelay(String group, MachineActivity activity, boolean leads, boolean queueMoves, long now) {
         Consumer<String> caller = remoteCaller;
         if (caller == null) {
             return false;
         }
-        if (handedOver == null || now - read.askedAt() < read.deadline() - now) {
+        if (handedOver == null
+                || now - read.askedAt() < read.deadline() - now
+                || (queueMoves && activity.sample().applied >= index)) {
             return true;
         }
         remoteCaller = null;

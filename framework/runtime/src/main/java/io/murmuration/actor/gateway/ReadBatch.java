@@ -1,5 +1,6 @@
 package io.murmuration.actor.gateway;
 
+import io.murmuration.NotAppliedException;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.core.apply.ReadContext;
@@ -8,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** The reads that a Gateway hands to the Machine together. Runs on the Machine's thread. */
 final class ReadBatch implements Consumer<ReadContext> {
@@ -48,13 +51,26 @@ final class ReadBatch implements Consumer<ReadContext> {
         queue.add(this, context);
     }
 
+    int size() {
+        return reads.size();
+    }
+
+    long queuedAt() {
+        return queuedAt;
+    }
+
     /** Refuses the reads that the queue does not admit, and returns whether any remain. */
     boolean admit(long now) {
         queuedAt = now;
+        return retain(queue::admits);
+    }
+
+    /** Refuses the reads that fail a test, and returns whether any remain. If none does, the batch is done. */
+    boolean retain(Predicate<PendingRead> test) {
         List<Long> refused = new ArrayList<>(0);
         for (int left = reads.size(); left > 0; left--) {
             Numbered next = reads.remove();
-            if (queue.admits(next.read())) {
+            if (test.test(next.read())) {
                 reads.add(next);
             } else {
                 refuse(next.read());
@@ -72,7 +88,8 @@ final class ReadBatch implements Consumer<ReadContext> {
     }
 
     private void refuse(PendingRead read) {
-        readers.decided(read.outcome(), caller -> caller.fail(queue.refusal(read)));
+        Supplier<NotAppliedException> refusal = queue.refusal(read);
+        readers.decided(read.outcome(), caller -> caller.fail(refusal.get()));
     }
 
     /** Returns false if the rest must wait. The queue is then resumed later. */
@@ -104,9 +121,7 @@ final class ReadBatch implements Consumer<ReadContext> {
             long bytes = 0;
             while (!reads.isEmpty() && bytes < PART_BYTES && !queue.isTurnOver()) {
                 Numbered next = reads.remove();
-                if (queue.isLate(next.read(), queuedAt)) {
-                    refuse(next.read());
-                } else if (!next.read().outcome().isSettled()) {
+                if (!next.read().outcome().isSettled()) {
                     next.read().carryOut(context, readers, gateway);
                     queue.served(queuedAt);
                 }

@@ -1,7 +1,9 @@
 package io.murmuration.actor.gateway;
 
 import io.murmuration.NotAppliedException;
+import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineActivity;
+import io.murmuration.actor.MachineMessage;
 import io.murmuration.core.apply.InternalQuery;
 import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.model.flow.LoadShedder;
@@ -9,28 +11,38 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
- * Runs the reads whose index has been applied, in order, and refuses those that would be answered too late. After a
- * short turn it lets the Machine handle its other messages, so reads cannot keep commands out. Bounded by the reads
- * that the client may hand over. It belongs to one Machine, and runs on its thread.
+ * Runs the reads whose index has been applied, in order, and refuses those that would be answered too late. Reads take
+ * turns with the Machine's other work. A query or a fold cannot be interrupted, so the side that overruns its turn
+ * lengthens the next one of the other. Bounded by the reads that the client may hand over. It belongs to one Machine,
+ * and runs on its thread.
  */
 final class ReadQueue {
     private final String group;
-    private final Duration electionTimeout;
+    private final long unit;
     private final MachineActivity machine;
     private final LongSupplier clock;
 
-    /** Has the Machine run a reader after the messages that are waiting. Called on any thread. */
-    private final Consumer<Consumer<ReadContext>> later;
+    /** Sends to the Log, which knows whether commands are waiting. Called on any thread. */
+    private final Consumer<LogMessage.ReadsYield> later;
 
     private final LoadShedder shedder;
     private final ArrayDeque<ReadBatch> batches = new ArrayDeque<>(2);
+
+    /** How many reads are expected to run. Each turn begins with a new count. */
     private int waiting;
+
     private boolean paused;
 
-    /** The time that reads have taken since the last pause. */
-    private long spent;
+    /** The time that is left of the reads' turn; negative if they have overrun it. */
+    private long turnLeft;
+
+    /** When a read has last ended. Also read by the Gateway. */
+    private volatile long servedAt;
+
+    private long creditedAt;
 
     private long now;
 
@@ -39,17 +51,24 @@ final class ReadQueue {
             Duration electionTimeout,
             MachineActivity machine,
             LongSupplier clock,
-            Consumer<Consumer<ReadContext>> later) {
+            Consumer<LogMessage.ReadsYield> later) {
         this.group = group;
-        this.electionTimeout = electionTimeout;
+        this.unit = electionTimeout.toNanos();
+        this.turnLeft = turn();
         this.machine = machine;
         this.clock = clock;
         this.later = later;
-        this.shedder = new LoadShedder(electionTimeout.toNanos());
+        this.creditedAt = clock.getAsLong();
+        this.servedAt = creditedAt - unit;
+        this.shedder = new LoadShedder(unit);
     }
 
     void add(ReadBatch batch, ReadContext context) {
         now = clock.getAsLong();
+        if (!paused) {
+            waiting = 0;
+            creditOtherWork(turn());
+        }
         if (batch.admit(now)) {
             batches.add(batch);
             run(context);
@@ -58,27 +77,32 @@ final class ReadQueue {
 
     /** Judges a new read, and counts it if it may wait. */
     boolean admits(PendingRead read) {
-        // Another node sends a query again elsewhere if it has no answer after an election timeout.
-        long overloadWaitMax = read.isRemote() ? electionTimeout.toNanos() / 2 : Long.MAX_VALUE;
-        boolean refused = paused
-                && mayRefuse(read)
-                && shedder.refuses(waiting, waitMax(read), read.timeout(), overloadWaitMax, now);
+        boolean refused = paused && mayRefuse(read) && shedder.refuses(waiting, waitMax(read), read.timeout(), now);
         waiting += refused ? 0 : 1;
         return !refused;
     }
 
-    /** Takes a read out of the queue, and returns whether it should give its turn to the later ones. */
-    boolean isLate(PendingRead read, long queuedAt) {
-        waiting--;
-        boolean late = waiting > 0
+    /** Judges a read that has waited, after those before it, and counts it if it is expected to run. */
+    private boolean keeps(PendingRead read, long queuedAt, boolean others) {
+        if (read.outcome().isSettled()) {
+            return true;
+        }
+        long waitMax = waitMax(read);
+        if (waitMax < 0
+                && others
                 && now - queuedAt > read.timeout() / 2
                 && mayRefuse(read)
-                && shedder.interval(now) > 0
-                && waitMax(read) < 0;
-        if (late) {
-            shedder.missed(read.timeout(), now);
+                && shedder.interval(now) > 0) {
+            shedder.refused(read.timeout(), now);
+            return false;
         }
-        return late;
+        waiting += shedder.fits(waiting, waitMax, now) ? 1 : 0;
+        return true;
+    }
+
+    /** Whether reads are being served, so that those in the queue will be answered or refused. Thread-safe. */
+    boolean isMoving(long time) {
+        return time - servedAt < unit / 2;
     }
 
     private static boolean mayRefuse(PendingRead read) {
@@ -89,34 +113,53 @@ final class ReadQueue {
         return read.request().deadline() - now - shedder.needed(shedder.interval(now), read.timeout());
     }
 
-    NotAppliedException refusal(PendingRead read) {
-        return new NotAppliedException.Overloaded(
+    Supplier<NotAppliedException> refusal(PendingRead read) {
+        Duration after = shedder.retryAfter(read.timeout(), now);
+        return () -> new NotAppliedException.Overloaded(
                 "This node gets more reads of group " + group + " than it can answer within their timeout ("
-                        + read.timeout() / 1_000_000 + " ms). Retry in " + electionTimeout.toMillis()
+                        + read.timeout() / 1_000_000 + " ms). Retry in " + after.toMillis()
                         + " ms or later, read on another node, or make the queries faster.",
-                electionTimeout);
+                after);
     }
 
     /** A read has just run. */
     void served(long queuedAt) {
         long before = now;
         now = clock.getAsLong();
-        spent += now - before;
+        turnLeft -= now - before;
+        servedAt = now;
+        creditedAt = now;
+        waiting = Math.max(0, waiting - 1);
         shedder.served(1, now - queuedAt, now);
     }
 
-    boolean isTurnOver() {
-        return spent >= electionTimeout.toNanos() / 10;
+    private long turn() {
+        return unit / 10;
     }
 
-    /** Ends a pause. Called on any thread, once for each. */
+    private void creditOtherWork(long turnMax) {
+        turnLeft = Math.min(turnMax, turnLeft + now - creditedAt);
+        creditedAt = now;
+    }
+
+    boolean isTurnOver() {
+        return turnLeft <= 0;
+    }
+
+    /** Ends a pause after the turn of the commands. Called on any thread, once for each pause. */
     void resume() {
-        later.accept(context -> {
+        MachineMessage resume = new MachineMessage.Read(0, context -> {
             paused = false;
-            spent = 0;
             now = clock.getAsLong();
+            creditOtherWork(unit / 2);
+            turnLeft = Math.max(turnLeft, turn());
+            waiting = 0;
+            boolean others = batches.size() > 1 || batches.stream().anyMatch(batch -> batch.size() > 1);
+            batches.removeIf(batch -> !batch.retain(read -> keeps(read, batch.queuedAt(), others)));
             run(context);
         });
+        // The Machine may wait for commands only after a slow query, which loses little by that.
+        later.accept(new LogMessage.ReadsYield(turn() - turnLeft, Math.max(0, -turnLeft - turn()) / 10, resume));
     }
 
     private void run(ReadContext context) {

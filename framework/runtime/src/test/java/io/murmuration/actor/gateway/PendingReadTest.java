@@ -102,12 +102,12 @@ final class PendingReadTest {
     void delayIsReportedToARemoteCallerOnceAfterHalfOfItsTimeout() {
         handOver(9, 9);
         spend(Kind.READING, 499);
-        assertThat(read.reportDelay("bank", activity, true, now)).isTrue();
+        assertThat(read.reportDelay("bank", activity, true, false, now)).isTrue();
         assertThat(reported).isEmpty();
 
         spend(Kind.READING, 1);
-        assertThat(read.reportDelay("bank", activity, true, now)).isFalse();
-        assertThat(read.reportDelay("bank", activity, true, now)).isFalse();
+        assertThat(read.reportDelay("bank", activity, true, false, now)).isFalse();
+        assertThat(read.reportDelay("bank", activity, true, false, now)).isFalse();
 
         assertThat(reported).singleElement().asString().contains("500 ms behind other read functions");
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.MachineActivity;
+import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.dispatch.PendingResult;
 import io.murmuration.actor.memory.Heap;
@@ -37,7 +38,7 @@ final class ReadBatchTest {
             Duration.ofMillis(500),
             new MachineActivity(() -> 0),
             () -> 0,
-            rest -> rest.accept(stateAt("plain", 2)));
+            turn -> ((MachineMessage.Read) turn.resume()).reader().accept(stateAt("plain", 2)));
 
     private static <T> T fake(Class<T> type, InvocationHandler handler) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));

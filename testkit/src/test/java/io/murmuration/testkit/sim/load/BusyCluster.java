@@ -47,6 +47,9 @@ final class BusyCluster implements Environment, SimObserver {
     long foldNanos;
     long queryNanos;
 
+    /** How many other groups share the thread of each Machine, and are as busy. */
+    int busyNeighbours;
+
     /** What each entry adds to an fsync. */
     long leaderEntryNanos;
 
@@ -184,7 +187,7 @@ final class BusyCluster implements Environment, SimObserver {
             busy = !waiting.isEmpty();
             if (busy) {
                 waiting.remove().run();
-                later(0, this::next);
+                later(busyNeighbours * spent, this::next);
             }
         }
     }

@@ -188,6 +188,42 @@ final class OverloadTest {
         assertThat(endings(burst)).containsOnlyKeys(Ending.ANSWERED);
     }
 
+    @ParameterizedTest
+    @CsvSource({"ENTITIES, FOLDS, FOLLOWER", "PLAIN, QUERIES, LEADER"})
+    void tooLargeABurstCostsOnlyItsExcess(Kind kind, Bottleneck bottleneck, Via via) {
+        OpenCallers callers = callers(kind, bottleneck, via);
+        int fitting = (int) (0.85 * TIMEOUT.toNanos() / COST);
+        for (int size : List.of(fitting + 40, 2 * fitting)) {
+            List<Attempt> burst = callers.arrive(size, COST / 500);
+            callers.cluster.run(TIMEOUT.toNanos() / 4);
+            List<Attempt> others = callers.offer(CAPACITY / 4, 4 * SECOND);
+            assertThat(endings(burst)).containsOnlyKeys(Ending.ANSWERED, Ending.OVERLOADED);
+            assertThat(endings(burst).get(Ending.ANSWERED)).isGreaterThan(fitting * 95 / 100);
+            callers.cluster.run(SECOND);
+            assertThat(endings(others)).containsOnlyKeys(Ending.ANSWERED);
+        }
+    }
+
+    @Test
+    void overloadOfCommandsEndsWithItsQueue() {
+        overloadEndsWithItsQueue(Kind.ENTITIES, Bottleneck.FOLDS, Via.MEMBERS);
+    }
+
+    @Test
+    void overloadOfQueriesEndsWithItsQueue() {
+        overloadEndsWithItsQueue(Kind.PLAIN, Bottleneck.QUERIES, Via.FOLLOWER);
+    }
+
+    private static void overloadEndsWithItsQueue(Kind kind, Bottleneck bottleneck, Via via) {
+        OpenCallers callers = callers(kind, bottleneck, via);
+        callers.offer(3 * CAPACITY, 4 * TIMEOUT.toNanos());
+        callers.cluster.run(TIMEOUT.toNanos() / 4);
+        List<Attempt> burst = callers.offer(2 * CAPACITY, TIMEOUT.toNanos() * 7 / 10);
+        callers.finish();
+
+        assertThat(endings(burst)).containsOnlyKeys(Ending.ANSWERED);
+    }
+
     @Test
     void aShortSlowdownOfALongQueueRefusesNothing() {
         for (Via via : List.of(Via.CLIENT, Via.MEMBERS)) {
@@ -292,13 +328,15 @@ final class OverloadTest {
     }
 
     @Test
-    void aFollowerThatFoldsCatchesUpUnderOverload() {
+    void aFollowerThatTheQuorumNeedsCatchesUpUnderOverload() {
         OpenCallers callers = callers(Kind.PLAIN, Bottleneck.FOLDS, Via.LEADER);
         BusyCluster cluster = callers.cluster;
         SimNode follower = cluster.followers().get(0);
         cluster.cutOff = follower;
         callers.offer(2 * CAPACITY, 3 * SECOND);
         cluster.cutOff = null;
+        callers.offer(2 * CAPACITY, SECOND / 2);
+        cluster.cutOff = cluster.followers().get(1);
 
         List<Attempt> meanwhile = callers.offer(2 * CAPACITY, 14 * SECOND);
 
@@ -330,17 +368,18 @@ final class OverloadTest {
         cluster.await(cluster.client(cluster.leader()).ask(new CostlyMachine.Sent(0), TIMEOUT));
         cluster.foldNanos = 15 * SECOND / waiting;
         callers.timeouts = List.of(Duration.ofMinutes(1));
+        callers.offer(5, SECOND);
         callers.arrive(waiting, 0);
         callers.offer(waiting / 15.0, SECOND);
 
-        CompletionStage<?> attempt = null;
         for (int round = 0; round < 3; round++) {
-            attempt = cluster.client(cluster.leader())
+            CompletionStage<?> attempt = cluster.client(cluster.leader())
                     .ask(new FromEntry<>(new UUID(1, 1), 1, new CostlyMachine.Sent(0)), Duration.ofSeconds(10));
-            callers.offer(waiting / 15.0, 10 * SECOND);
+            callers.offer(waiting / 15.0, 2 * SECOND);
+            assertThat(attempt).isCompleted();
         }
-
-        assertThat(attempt).isCompleted();
+        callers.finish();
+        assertThat(endings(callers.attempts)).containsOnlyKeys(Ending.ANSWERED);
     }
 
     private static long longestGapMillis(Map<Integer, Long> rounds, long now) {

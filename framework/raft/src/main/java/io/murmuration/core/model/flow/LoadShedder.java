@@ -1,27 +1,19 @@
 package io.murmuration.core.model.flow;
 
-import io.murmuration.core.model.time.Deadline;
+import java.time.Duration;
 
 /**
- * Decides whether a queue refuses a new request, from the rate at which it has served earlier ones. A request may wait
- * for nearly its whole timeout, so that a burst is served. Once one has not fitted, the load is more than a burst, and
- * a long queue would serve no more than a short one. Requests then wait for a part of their timeout only.
+ * Decides whether a request would be answered too late, from the length of its queue and the rate at which that has
+ * served earlier ones. It refuses nothing unless the queue is moving, and requests have really waited long. So neither
+ * an outage nor the slow start of a JVM counts as overload.
  *
- * <p>It refuses nothing unless the queue is moving, and requests have really waited long. So neither an outage nor the
- * slow start of a JVM counts as overload. Not thread-safe.
+ * <p>Under lasting overload, a long queue serves no more than a short one, and only makes every caller wait. Once the
+ * refusals amount to a timeout of work, each further one therefore shortens the queue by half a request. That ends when
+ * the queue is empty or the refusals stop. Not thread-safe.
  */
 public final class LoadShedder {
-    /** Under overload, a request may wait for its timeout divided by this. */
-    private static final int OVERLOAD_PARTS = 4;
-
-    /** And for no longer than this, so that the attempts of other shards, which last 10 s, get their turn. */
-    private static final long OVERLOAD_WAIT_MAX = 4_000_000_000L;
-
-    /** How long the queue stays short after the last essential request, once one has waited too long. */
-    private static final long SHORT_QUEUE_NANOS = 60_000_000_000L;
-
-    /** After this many timeouts the queue may grow again, in case that only its own refusals keep it overloaded. */
-    private static final int OVERLOAD_TIMEOUTS_MAX = 12;
+    /** A request may always wait for its timeout divided by this. */
+    private static final int SHORT_QUEUE_PARTS = 8;
 
     /** The election timeout, T. */
     private final long unit;
@@ -41,14 +33,11 @@ public final class LoadShedder {
     private double recentNanos;
     private double recentServed;
 
-    /** The timeout that the queue could not meet. Callers with much longer ones may still be sending a burst. */
-    private long missed;
+    /** The work that has been refused since the queue was last empty, but no more than fits into that time. */
+    private long surplus;
 
-    private long missedAt;
-    private long overloadedUntil;
-    private boolean admittedLast;
-
-    private long shortUntil = Deadline.NEVER;
+    private long surplusFrom;
+    private long surplusUntil;
 
     public LoadShedder(long electionTimeoutNanos) {
         this.unit = electionTimeoutNanos;
@@ -61,8 +50,11 @@ public final class LoadShedder {
 
     /** Requests have left the queue, after this time in it. */
     public void served(int count, long waitedNanos, long now) {
-        // The time for which the queue was empty does not count.
-        periodFrom += Math.max(0, now - waitedNanos - servedAt);
+        long empty = now - waitedNanos - servedAt;
+        if (empty > 0 || waitedNanos < unit / 10) {
+            emptied();
+        }
+        periodFrom += Math.max(0, empty);
         servedAt = now;
         if (served > 0 && now - periodFrom >= unit / 5) {
             periodLength = now - periodFrom;
@@ -79,6 +71,11 @@ public final class LoadShedder {
         waited = waitedNanos;
     }
 
+    /** Requests no longer have to wait. */
+    public void emptied() {
+        surplus = 0;
+    }
+
     /** The time between two served requests, or 0 if the queue has not been moving. */
     public long interval(long now) {
         if (intervalBefore == 0 || now - periodFrom > Math.max(unit, 2 * periodLength)) {
@@ -88,66 +85,41 @@ public final class LoadShedder {
     }
 
     /**
+     * Whether a waiting request will get its turn in time. One that will not keeps its place, in case the queue speeds
+     * up, but must not count as ahead of a new one.
+     */
+    public boolean fits(long ahead, long waitMax, long now) {
+        return ahead * interval(now) <= waitMax;
+    }
+
+    /**
      * Judges a new request.
      *
      * @param ahead how many requests are served before it
      * @param waitMax how long it can wait for those
      */
     public boolean refuses(long ahead, long waitMax, long timeout, long now) {
-        return refuses(ahead, waitMax, timeout, OVERLOAD_WAIT_MAX, now);
+        surplus = now - surplusUntil < 0 ? surplus : 0;
+        long shortened = Math.max(timeout / SHORT_QUEUE_PARTS, waitMax - Math.max(0, surplus - timeout) / 2);
+        long allowed = Math.min(waitMax, shortened);
+        boolean late = ahead * interval(now) > Math.max(0, allowed) && Math.min(waited, waitedBefore) > allowed / 2;
+        if (late) {
+            refused(timeout, now);
+        }
+        return late;
     }
 
-    /** The same, for a request that may wait no longer than {@code overloadWaitMax} under overload. */
-    public boolean refuses(long ahead, long waitMax, long timeout, long overloadWaitMax, long now) {
-        long wait = ahead * interval(now);
-        if (wait <= 0) {
-            admittedLast = true;
-            return false;
-        }
-        if (wait > overloadWaitMax && staysShort(now)) {
-            return true;
-        }
-        if (timeout / 2 >= missedTimeout(now)) {
-            boolean late = wait > waitMax && Math.min(waited, waitedBefore) > waitMax / 2;
-            if (late) {
-                missed(timeout, now);
-            }
-            return late;
-        }
-        boolean refused = wait > Math.min(Math.min(waitMax, overloadWaitMax), timeout / OVERLOAD_PARTS);
-        if (timeout >= missed / 2) {
-            // Refusals alone do not prolong it: callers with longer timeouts may keep the queue long for ever.
-            overloadedUntil = refused && admittedLast ? now + missed : overloadedUntil;
-            admittedLast = !refused;
-        }
-        return refused;
-    }
-
-    /** A request with this timeout has waited too long, in this queue or in one that feeds it. */
-    public void missed(long timeout, long now) {
-        if (timeout / 2 >= missedTimeout(now)) {
-            missed = timeout;
-            missedAt = now;
-            overloadedUntil = now + timeout;
+    /** Counts a refusal. Those of impatient callers never add up to enough to affect patient ones. */
+    public void refused(long timeout, long now) {
+        surplusFrom = surplus == 0 ? now - 1 : surplusFrom;
+        surplusUntil = surplus == 0 || now + timeout - surplusUntil > 0 ? now + timeout : surplusUntil;
+        if (surplus / 3 < timeout) {
+            surplus = Math.min(surplus + interval(now), now - surplusFrom);
         }
     }
 
-    /**
-     * A request of an operator or of another shard has been in the queue for this long. Callers with long timeouts
-     * never miss theirs, and could keep each attempt of such a request waiting until it is abandoned.
-     */
-    public void essentialWaits(long nanos, long now) {
-        if (staysShort(now) || (nanos > 2 * OVERLOAD_WAIT_MAX && interval(now) > 0)) {
-            shortUntil = Deadline.after(now, SHORT_QUEUE_NANOS);
-        }
-    }
-
-    private boolean staysShort(long now) {
-        return shortUntil != Deadline.NEVER && !Deadline.due(shortUntil, now);
-    }
-
-    /** The timeout that this queue cannot meet, or 0 if it is not overloaded. */
-    public long missedTimeout(long now) {
-        return now - overloadedUntil < 0 && (now - missedAt) / OVERLOAD_TIMEOUTS_MAX < missed ? missed : 0;
+    /** By how much the queue is too long for this timeout, and at least T. */
+    public Duration retryAfter(long timeout, long now) {
+        return Duration.ofNanos(Math.max(unit, interval(now) == 0 ? 0 : Math.min(waited, waitedBefore) - timeout));
     }
 }

@@ -59,6 +59,10 @@ public final class SourcedCommand {
         return hasSource(logged) && logged.bytes()[HEADER_BYTES] == CALLER;
     }
 
+    public static boolean hasDependency(Encoded logged) {
+        return hasSource(logged) && logged.bytes()[HEADER_BYTES] == DEPENDENCY;
+    }
+
     /** Returns null for a command without a source, and for malformed bytes. */
     public static @Nullable Source sourceOf(Encoded logged) {
         int length = sourceLength(logged);

@@ -2,6 +2,7 @@ package io.murmuration.core.model.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class LoadShedderTest {
@@ -31,7 +32,6 @@ final class LoadShedderTest {
         serve(40, 25 * MILLI, 16 * SECOND);
 
         assertThat(shedder.refuses(3_200, 29 * SECOND, 30 * SECOND, now)).isFalse();
-        assertThat(shedder.missedTimeout(now)).isZero();
     }
 
     @Test
@@ -40,16 +40,64 @@ final class LoadShedderTest {
         serve(500, 25 * MILLI, 20 * SECOND);
 
         assertThat(shedder.refuses(4_000, 29 * SECOND, 30 * SECOND, now)).isTrue();
-        assertThat(shedder.missedTimeout(now)).isEqualTo(30 * SECOND);
+    }
+
+    /** Refuses as many requests as it serves, and returns the longest queue that admits one with 9 s to wait. */
+    private int overload(int seconds, long timeout) {
+        for (int i = 0; i < 100 * seconds; i++) {
+            serve(1, 10 * MILLI, 9 * SECOND);
+            assertThat(shedder.refuses(5_000, timeout * 9 / 10, timeout, now)).isTrue();
+        }
+        int ahead = 1;
+        while (!shedder.refuses(ahead + 1, 9 * SECOND, 10 * SECOND, now)) {
+            ahead++;
+        }
+        return ahead;
+    }
+
+    @BeforeEach
+    void runForAWhile() {
+        serve(100, 10 * MILLI, 9 * SECOND);
     }
 
     @Test
-    void longTimeoutsLeaveTimeForTheCommandsOfOtherShards() {
-        serve(100, 10 * MILLI, 50 * SECOND);
-        assertThat(shedder.refuses(5_000, 59 * SECOND, 60 * SECOND, now)).isFalse();
-        assertThat(shedder.refuses(6_000, 59 * SECOND, 60 * SECOND, now)).isTrue();
+    void theQueueShortensGraduallyOnceATimeoutOfWorkWasRefused() {
+        assertThat(overload(9, 10 * SECOND)).isEqualTo(900);
+        assertThat(overload(5, 10 * SECOND)).isBetween(695, 705);
+        assertThat(overload(60, 10 * SECOND)).isEqualTo(125);
+    }
 
-        assertThat(shedder.refuses(600, 59 * SECOND, 60 * SECOND, now)).isTrue();
-        assertThat(shedder.refuses(300, 59 * SECOND, 60 * SECOND, now)).isFalse();
+    @Test
+    void oneHugeBurstShortensNothing() {
+        for (int i = 0; i < 100_000; i++) {
+            shedder.refused(10 * SECOND, now);
+        }
+        assertThat(overload(1, 10 * SECOND)).isEqualTo(900);
+    }
+
+    @Test
+    void anEmptyQueueEndsAnOverload() {
+        overload(60, 10 * SECOND);
+        serve(1, 10 * MILLI, 5 * MILLI);
+        serve(100, 10 * MILLI, 9 * SECOND);
+        assertThat(overload(0, 10 * SECOND)).isEqualTo(900);
+    }
+
+    @Test
+    void aTimeoutWithoutRefusalsEndsAnOverload() {
+        overload(60, 10 * SECOND);
+        serve(1_000, 10 * MILLI, 9 * SECOND);
+        assertThat(overload(0, 10 * SECOND)).isEqualTo(900);
+    }
+
+    @Test
+    void impatientCallersDoNotShortenTheQueueOfPatientOnes() {
+        assertThat(overload(600, 2 * SECOND)).isEqualTo(900);
+    }
+
+    @Test
+    void aRetryIsAdvisedWhenTheQueueMayFitItsTimeout() {
+        assertThat(shedder.retryAfter(2 * SECOND, now)).hasSeconds(7);
+        assertThat(shedder.retryAfter(10 * SECOND, now)).hasMillis(500);
     }
 }
