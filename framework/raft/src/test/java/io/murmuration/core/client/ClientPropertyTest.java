@@ -28,10 +28,14 @@ class ClientPropertyTest {
     @ValueSource(ints = {0, 1, 2, 3})
     void reportsOnlyTrueOutcomesAndEndsEveryRequestByItsDeadline(int block) {
         Tally tally = new Tally();
-        for (int i = 0; i < SEEDS_PER_BLOCK; i++) {
+        for (int i = 0; i < SEEDS_PER_BLOCK + 2; i++) {
             long seed = block * 1_000_000L + i;
             try {
-                new Run(seed, tally).run();
+                Run run = new Run(seed, tally);
+                if (i >= SEEDS_PER_BLOCK) {
+                    run.group.lacks = i == SEEDS_PER_BLOCK ? Failure.LOG_FULL : Failure.DISK_FULL;
+                }
+                run.run();
             } catch (RuntimeException | AssertionError failure) {
                 throw new AssertionError("Seed " + seed + ": " + failure.getMessage(), failure);
             }

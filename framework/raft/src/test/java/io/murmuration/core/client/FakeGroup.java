@@ -63,6 +63,10 @@ final class FakeGroup {
     long applied;
     private boolean kind;
 
+    /** The shortage for which leaders refuse all commands until the faults end, or null. */
+    @Nullable
+    Failure lacks;
+
     FakeGroup(Random random, BiConsumer<String, ClientRpc> toClient, LongConsumer tookEffect) {
         this.random = random;
         this.toClient = toClient;
@@ -167,6 +171,8 @@ final class FakeGroup {
             refuse(node, request, sequences(request), Refusal.NOT_LEADER, hint(), true);
         } else if (request instanceof ClientRpc.Open) {
             append(new Appended(node, request, 0, null));
+        } else if (!kind && lacks != null) {
+            refuse(node, request, sequences(request), Refusal.OVERLOADED, lacks == Failure.DISK_FULL ? "" : null, true);
         } else if (request instanceof ClientRpc.Propose propose) {
             int room = kind || chance(0.8)
                     ? propose.proposals().size()
