@@ -117,16 +117,16 @@ final class TurnsTest {
 
     @Test
     void busyGroupsThatShareAThreadTakeShorterTurns() {
-        OpenCallers callers = callersOfTheLeader(Kind.PLAIN, MILLI);
-        cluster.busyNeighbours = 15;
+        OpenCallers callers = callersOfTheLeader(Kind.PLAIN, MILLI / 4);
+        cluster.busyNeighbours = 31;
         int elections = cluster.elections;
         callers.timeouts = List.of(Duration.ofSeconds(2));
-        callers.offer(200, 4 * SECOND);
-        List<Attempt> commands = callers.offer(200, 10 * SECOND);
+        callers.offer(400, 4 * SECOND);
+        List<Attempt> commands = callers.offer(400, 10 * SECOND);
         cluster.run(TIMEOUT.toNanos());
 
         assertThat(endings(commands)).containsOnlyKeys(Ending.ANSWERED, Ending.OVERLOADED);
-        assertThat(endings(commands).get(Ending.ANSWERED)).isGreaterThan(550);
+        assertThat(endings(commands).get(Ending.ANSWERED)).isGreaterThan(1_100);
         assertThat(cluster.elections).isEqualTo(elections);
     }
 }
