@@ -97,6 +97,7 @@ final class Mutants {
         all.addAll(CallMutants.all());
         all.addAll(SchemaMutants.all());
         all.addAll(OverloadMutants.all());
+        all.addAll(FlowMutants.all());
         all.addAll(RolloutMutants.all());
         all.addAll(SchemaMutants.ofServices());
         all.addAll(FeedMutants.all());

@@ -7,6 +7,8 @@ import io.murmuration.testkit.sim.SimulatedCluster;
 import io.murmuration.testkit.sim.Violation;
 import io.murmuration.testkit.sim.Workload;
 import io.murmuration.testkit.sim.feed.Tallies;
+import io.murmuration.testkit.sim.flow.FlowCheck;
+import io.murmuration.testkit.sim.flow.FlowCounts;
 import io.murmuration.testkit.sim.scenario.Dice;
 import io.murmuration.testkit.sim.scenario.Jobs;
 import io.murmuration.testkit.sim.scenario.Shelves;
@@ -51,6 +53,9 @@ public final class SimulatorTrial implements Trial {
     /** The same for a service with a continuous backup. */
     static final String ARCHIVE = "archive:";
 
+    /** Precedes the name of a {@link FlowCheck}, which chooses its own faults. */
+    static final String FLOW = "flow:";
+
     private static final Duration TIMEOUT = Duration.ofMillis(100);
     private static final Duration LASTING = Duration.ofSeconds(4);
 
@@ -65,6 +70,7 @@ public final class SimulatorTrial implements Trial {
     private final boolean ledger;
     private final boolean archive;
     private final int waiters;
+    private final @Nullable FlowCheck flow;
 
     /**
      * Called by reflection, from another class loader.
@@ -73,7 +79,8 @@ public final class SimulatorTrial implements Trial {
      * @param groups the number of groups on the same nodes
      */
     public SimulatorTrial(String faults, int groups) {
-        this.faults = faults.isEmpty()
+        this.flow = faults.startsWith(FLOW) ? FlowCheck.valueOf(faults.substring(FLOW.length())) : null;
+        this.faults = faults.isEmpty() || flow != null
                 ? EnumSet.range(Fault.LOSS, Fault.HAND_OVER).toArray(Fault[]::new)
                 : Arrays.stream(faults.substring(faults.lastIndexOf(':') + 1).split(",", -1))
                         .map(Fault::valueOf)
@@ -93,7 +100,9 @@ public final class SimulatorTrial implements Trial {
     @Override
     public @Nullable Finding run(long seed) {
         try {
-            if (archive) {
+            if (flow != null) {
+                flow.run(seed, null, new FlowCounts());
+            } else if (archive) {
                 ArchiveSeeds.run(seed, faults);
             } else if (ledger) {
                 runLedger(seed);

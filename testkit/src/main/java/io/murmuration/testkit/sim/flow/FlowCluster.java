@@ -19,7 +19,6 @@ import io.murmuration.testkit.sim.engine.ProcessScheduler;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.SimGroup;
-import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimGroupHost;
 import io.murmuration.testkit.sim.node.SimHost;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -57,7 +56,7 @@ final class FlowCluster implements ClusterView {
     /** A group that the callers use. */
     final FlowGroup loaded;
 
-    /** The callers' keys, equally many for each loaded group. */
+    /** The callers' keys, equally many for one loaded group after another. */
     final List<String> keys;
 
     private final Trace trace;
@@ -187,19 +186,12 @@ final class FlowCluster implements ClusterView {
 
     private void spend(long nanos) {
         SimNode node = engine.stepping();
-        FlowGroup group = groups.get(node.place());
-        group.works(
-                node,
-                slowFolds
-                        .getOrDefault(node.name(), LongUnaryOperator.identity())
-                        .applyAsLong(nanos));
-        // As in production, each fold that ends is a sign of health, even while a probe waits in the mailbox.
-        engine.later(
-                node,
-                ActorKind.ELECTION,
-                group.worked(),
-                "",
-                () -> Objects.requireNonNull(node.election()).machineWorked(true, () -> false, node.nanos()));
+        groups.get(node.place())
+                .works(
+                        node,
+                        slowFolds
+                                .getOrDefault(node.name(), LongUnaryOperator.identity())
+                                .applyAsLong(nanos));
     }
 
     void limitHeap(long bytes) {

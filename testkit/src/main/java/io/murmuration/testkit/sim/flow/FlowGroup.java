@@ -54,6 +54,30 @@ final class FlowGroup extends EngineGroup {
     }
 
     @Override
+    public void works(SimNode node, long nanos) {
+        super.works(node, nanos);
+        reportStep(node);
+    }
+
+    @Override
+    public void post(SimNode node, ActorKind from, ActorKind to, Object message) {
+        if (from == ActorKind.MACHINE && to == ActorKind.ELECTION) {
+            reportStep(node);
+        }
+        super.post(node, from, to, message);
+    }
+
+    /** In production, Election watches a counter of the Machine's folds and answers, even while its probe waits. */
+    private void reportStep(SimNode node) {
+        engine.later(
+                node,
+                ActorKind.ELECTION,
+                worked(),
+                "",
+                () -> Objects.requireNonNull(node.election()).machineWorked(true, () -> false, node.nanos()));
+    }
+
+    @Override
     public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
         if (message.body() instanceof SnapshotRpc.SnapshotChunk) {
             refilled.add(other);

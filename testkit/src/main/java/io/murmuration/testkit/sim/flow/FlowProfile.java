@@ -63,7 +63,7 @@ record FlowProfile(
         return shape == Shape.ENTITIES || shape == Shape.SHARDED_ENTITIES;
     }
 
-    /** Healthy shards would hide what happens to one, unless the balancer may give any of them to the sick node. */
+    /** The callers use one shard, unless the balancer may give any of them to a sick node. */
     int loadedGroups() {
         return shards == nodes ? shards : 1;
     }

@@ -8,6 +8,7 @@ import io.murmuration.OutcomeUnknownException;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +29,12 @@ record OpenLoad(int commands, long nanos, long timeout, int spread) {
         long answered;
         long refused;
         long unknown;
+        final long[] answeredByGroup;
         private @Nullable Throwable first;
+
+        Tally(int groups) {
+            answeredByGroup = new long[groups];
+        }
 
         boolean hasEnded() {
             return answered + refused + unknown == offered;
@@ -38,9 +44,10 @@ record OpenLoad(int commands, long nanos, long timeout, int spread) {
             return answered == offered;
         }
 
-        private void ended(@Nullable Throwable failure) {
+        private void ended(int group, @Nullable Throwable failure) {
             if (failure == null) {
                 answered++;
+                answeredByGroup[group]++;
             } else if (failure instanceof NotAppliedException) {
                 refused++;
             } else if (failure instanceof OutcomeUnknownException) {
@@ -54,6 +61,7 @@ record OpenLoad(int commands, long nanos, long timeout, int spread) {
         @Override
         public String toString() {
             return answered + " of " + offered + " calls answered, " + refused + " refused and " + unknown + " unknown"
+                    + (answeredByGroup.length == 1 ? "" : ", answers by shard " + Arrays.toString(answeredByGroup))
                     + (first == null ? "" : " (first: " + first.getMessage() + ")");
         }
     }
@@ -74,22 +82,24 @@ record OpenLoad(int commands, long nanos, long timeout, int spread) {
     Tally run(FlowCluster cluster, List<SimNode> callers) {
         cluster.engine.trace("callers offer " + this);
         SimRandom random = SimRandom.named(cluster.profile.seed(), "open load");
-        Tally tally = new Tally();
+        Tally tally = new Tally(cluster.profile.loadedGroups());
         long reads = Math.max(nanos, Math.min(timeout, commands * cluster.profile.foldNanos())) / T;
         tally.offered = commands + reads;
         for (int call = 0; call < tally.offered; call++) {
             boolean read = call >= commands;
             long at = read ? (call - commands) * T : (call * nanos + random.nextLong(nanos)) / commands;
             SimNode node = random.pick(callers);
-            String key = random.pick(cluster.keys);
+            int number = random.nextInt(cluster.keys.size());
+            String key = cluster.keys.get(number);
+            int group = number / cluster.profile.stateCommands();
             Duration limit = Duration.ofNanos(timeout * random.pick(List.of(1, (1 + spread) / 2, spread)));
             cluster.engine.later(at, "", () -> {
                 GroupClient client = cluster.client(node);
                 CompletionStage<?> stage = read
                         ? client.query(new Chores.Show(key), limit)
                         : client.ask(new Chores.Work(key, cluster.profile.foldNanos()), limit);
-                var unused = stage.whenComplete((answer, failure) -> cluster.engine.checked(
-                        () -> tally.ended(failure instanceof CompletionException ? failure.getCause() : failure)));
+                var unused = stage.whenComplete((answer, failure) -> cluster.engine.checked(() ->
+                        tally.ended(group, failure instanceof CompletionException ? failure.getCause() : failure)));
             });
         }
         cluster.engine.runFor(nanos);

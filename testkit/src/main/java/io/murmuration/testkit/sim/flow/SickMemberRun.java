@@ -13,6 +13,7 @@ import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 
 /**
  * Runs a seed twice: with members that fall sick, and with those members stopped at that moment. The two runs are
@@ -21,8 +22,8 @@ import java.util.function.BiConsumer;
 final class SickMemberRun {
     private static final double SHARE_MIN = 0.9;
 
-    /** Detecting a stall takes up to 8 T, which must not decide the ratio. */
-    private static final long STALL_NANOS = 240 * T;
+    /** Detecting a stall takes about 10 T, also whenever the node is tried again. That must not decide the ratio. */
+    private static final long STALL_NANOS = 400 * T;
 
     private static final long SLOW_NANOS = 120 * T;
 
@@ -68,7 +69,9 @@ final class SickMemberRun {
         Outcome sick = run(trace, this::sicken);
         boolean refilled = sick.sick().stream().anyMatch(sick.cluster().loaded::hasRefilled);
         String both = "Sick: " + sick.calls() + ". Stopped: " + stopped.calls() + ".";
-        if (sick.calls().answered < SHARE_MIN * stopped.calls().answered) {
+        if (IntStream.range(0, profile.loadedGroups())
+                .anyMatch(group ->
+                        sick.calls().answeredByGroup[group] < SHARE_MIN * stopped.calls().answeredByGroup[group])) {
             throw reported(sick.cluster(), Invariant.NO_WORSE_THAN_STOPPED.violatedBy(both));
         }
         if (stopped.calls().answered < 0.75 * load.commands() / Math.max(1, share)) {
@@ -128,7 +131,7 @@ final class SickMemberRun {
                 stall(cluster.engine, node, ActorKind.STORE, lasting, random.between(4 * T, 10 * T));
             }
             case STALLED_FOLD -> {
-                long lasting = random.between(5 * T, 12 * T);
+                long lasting = random.between(5 * T, 12 * T) / (random.chance(0.3) ? 4 : 1);
                 cluster.slowFolds(node, nanos -> nanos < profile.foldNanos() / 2 ? nanos : lasting);
             }
         }
