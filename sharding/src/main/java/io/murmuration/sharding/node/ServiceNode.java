@@ -66,6 +66,9 @@ public final class ServiceNode {
     private final Set<CompletableFuture<Void>> waits = ConcurrentHashMap.newKeySet();
 
     private volatile boolean avoidsLeadership;
+    /** The inspections of this round, if it need not await them once this node is unfit to lead. */
+    private volatile @Nullable CompletableFuture<Map<Integer, Inspection>> dispensable;
+
     private volatile boolean resumed;
     private volatile boolean reported;
     private volatile @Nullable String failure;
@@ -90,7 +93,7 @@ public final class ServiceNode {
         this.rounds = new Rounds(scheduler, this::attempt);
         this.nameGuard = new DuplicateNodeNameGuard(context, service);
         this.group = new PlacementGroup(context, definition, shards);
-        this.replicas = new Replicas(context.groups(), group::slot, rounds::wakeUp);
+        this.replicas = new Replicas(context.groups(), group::slot, this::replicaChanged);
         ReplicaTasks tasks = new ReplicaTasks(context, replicas, group::name, rounds::wakeUp);
         this.agent = new Agent(settings, group.identity(), replicas, tasks, scheduler.nanos());
         this.drops = new DropGate(context, definition, group);
@@ -174,8 +177,26 @@ public final class ServiceNode {
             if (!ready.isDone() && map.allShardsExist()) {
                 doubtful.addAll(startCheck.unchecked(replicas.running()));
             }
-            return rounds.then(replicas.inspect(doubtful, agent::needsConfirmation), answers -> act(map, answers));
+            CompletableFuture<Map<Integer, Inspection>> answers =
+                    replicas.inspect(doubtful, agent::needsConfirmation).toCompletableFuture();
+            boolean mayWithdraw = ready.isDone() && map.mayLead(settings.node()) && !map.needsAsLeader(settings.node());
+            dispensable = mayWithdraw ? answers : null;
+            reportUnfitnessFirst();
+            return rounds.then(answers, inspections -> act(map, inspections));
         });
+    }
+
+    private void replicaChanged() {
+        reportUnfitnessFirst();
+        rounds.wakeUp();
+    }
+
+    /** A stalled replica answers late, and by then the planner would have given this node another leadership. */
+    private void reportUnfitnessFirst() {
+        CompletableFuture<Map<Integer, Inspection>> answers = dispensable;
+        if (answers != null && !context.groups().isFitToLead()) {
+            answers.complete(Map.of());
+        }
     }
 
     private CompletionStage<?> observe(PlacementMap map) {

@@ -71,7 +71,8 @@ public record PlacementMap(Header header, TreePMap<String, NodeEntry> nodes, Tre
         return known != null && !known.hosts();
     }
 
-    private boolean mayLead(String node) {
+    /** {@return whether the planner may give a node leaderships} */
+    public boolean mayLead(String node) {
         NodeEntry known = nodes.get(node);
         return known != null
                 && known.alive()

@@ -29,7 +29,7 @@ final class PlacementMutants {
                         .caughtByUnitTest("io.murmuration.sharding.plan.PlannerTest"
                                 + "#givesNoLeadershipToANodeUntilAllItsReplicasAreRefilled"),
                 Mutant.of("balancer ignores a stall", "placement", "a slow node gets its shards back at once")
-                        .patch("sharding/node/ServiceNode.java", "!context.groups().isFitToLead()", "false")
+                        .patch("sharding/node/ServiceNode.java", "!context.groups().isFitToLead() || ", "")
                         .caughtByUnitTest(
                                 "io.murmuration.testkit.sim.shards.SlowNodeTest#thePlacementNamesItUntilItRestarts"),
                 Mutant.of("repair waits for balancing", "placement", "a shard stays short of a replica")
