@@ -21,7 +21,10 @@ final class OverloadMutants {
                         .caughtByUnitTest("io.murmuration.core.client.QueryTrackerTest#"
                                 + "aWithdrawnQueryIsCancelledWhereverItWasSentAndNeverSentAgain"),
                 Mutant.of("callers wait for a whole wave of timers", SOURCE, "no command is answered meanwhile")
-                        .patch("core/log/Proposals.java", "behind == queued ||", "lastTaken == Kind.OWN ||")
+                        .patch(
+                                "core/log/Proposals.java",
+                                "if (!takeTurns(now)) {",
+                                "if (lastTaken == Kind.OWN || !takeTurns(now)) {")
                         .caughtByUnitTest(PEAKS + "aWaveOfTimersTakesTurnsWithTheCallers"),
                 Mutant.of("leader never waits for a member that folds", SOURCE, "the member never catches up")
                         .patch("core/log/BatchGate.java", "pacer.holdsBack(now)", "false")
@@ -60,7 +63,10 @@ final class OverloadMutants {
                                 "return true;")
                         .caughtByUnitTest(GATEWAY + "commandsThatCannotFinishDoNotKeepOutLaterOnes"),
                 Mutant.of("timers wait for a whole batch job", SOURCE, "they fire as late as its last command")
-                        .patch("core/log/Proposals.java", "behind == queued ||", "lastTaken == Kind.CALLER ||")
+                        .patch(
+                                "core/log/Proposals.java",
+                                "if (!takeTurns(now)) {",
+                                "if (lastTaken == Kind.CALLER || !takeTurns(now)) {")
                         .caughtByUnitTest(TURNS + "timersTakeTurnsWithABatchJob"),
                 Mutant.of("one batch follows each slow query", SOURCE, "most commands are refused")
                         .patch("actor/driver/FoldTurn.java", "!Deadline.due(wakeAt, now)", "false")
@@ -74,6 +80,21 @@ final class OverloadMutants {
                 Mutant.of("window ignores the wait for a thread", SOURCE, "logged commands time out")
                         .patch("core/log/LogWindow.java", "Math.min(byFolds, byLatency)", "byFolds")
                         .caughtByUnitTest(TURNS + "busyGroupsThatShareAThreadTakeShorterTurns"),
+                Mutant.of("kinds of work alternate by batch", SOURCE, "costly timers leave callers no time")
+                        .patch("core/log/BatchGate.java", "now + 2 * (now - permittedAt)", "now")
+                        .caughtByUnitTest(TURNS + "cheapCommandsGetAsMuchTimeAsCostlyTimers"),
+                Mutant.of("timers are batched by the cost of commands", SOURCE, "one batch of them takes seconds")
+                        .patch(
+                                "core/log/BatchGate.java",
+                                "dryRuns ? Kind.CALLER : turn, unapplied",
+                                "Kind.CALLER, unapplied")
+                        .caughtByUnitTest(TURNS + "cheapCommandsGetAsMuchTimeAsCostlyTimers"),
+                Mutant.of("queries go to the members in turn", SOURCE, "a slow member keeps a third of the callers")
+                        .patch(
+                                "core/client/QueryTracker.java",
+                                "expectedWait(node, now) < expectedWait(best, now)",
+                                "false")
+                        .caughtByUnitTest(TURNS + "aSlowFollowerGetsFewQueries"),
                 Mutant.of("reads never end their turn", SOURCE, "commands and reads wait in the mailbox")
                         .patch("actor/gateway/ReadQueue.java", "return turnLeft <= 0;", "return false;")
                         .caughtByUnitTest(PEAKS + "aPeakOfQueriesIsServed"),

@@ -1,7 +1,6 @@
 package io.murmuration.core.client;
 
 import io.murmuration.core.model.ClientRpc;
-import io.murmuration.core.model.flow.FlightTime;
 import io.murmuration.core.model.flow.LoadShedder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,11 +14,6 @@ import java.util.List;
 final class CommandAdmission {
     private final long unit;
     private final LoadShedder shedder;
-    private final FlightTime flight = new FlightTime();
-
-    /** The commands up to this sequence number have been held back. */
-    private long heldTo;
-
     private boolean holdsBack;
 
     /** How many of the unsent commands were last found to get their turn too late, and when. */
@@ -54,14 +48,11 @@ final class CommandAdmission {
 
     /** Judges a command that is about to be sent behind this many others. */
     boolean isLate(PendingCommand command, int ahead, long now) {
-        long expected = Math.max(flight.nanos(), ahead * shedder.interval(now));
         Request request = command.request;
-        boolean refused = command.sequence <= heldTo
+        boolean refused = isBusy(now)
                 && mayRefuse(command, 0)
                 && now - request.askedAt() > request.timeout() / 2
-                && flight.nanos() > 0
-                && shedder.interval(now) > 0
-                && request.deadline() - now < shedder.needed(expected, request.timeout());
+                && request.deadline() - now < shedder.needed(ahead * shedder.interval(now), request.timeout());
         if (refused) {
             shedder.refused(request.timeout(), now);
         }
@@ -93,25 +84,17 @@ final class CommandAdmission {
         return Math.max(0, nanos / 1_000_000);
     }
 
-    void sent(long batch, long now) {
-        flight.began(batch, now);
-    }
-
-    /** All that fits has been sent. {@code any} says whether commands remain, of which this is the last. */
-    void heldBack(boolean any, long lastSequence) {
+    /** All that fits has been sent. {@code any} says whether commands remain. */
+    void heldBack(boolean any) {
+        holdsBack = any;
         if (!any) {
             shedder.emptied();
         }
-        holdsBack = any;
-        heldTo = any ? lastSequence : heldTo;
     }
 
     /** The leader has applied a command. */
-    void answered(PendingCommand command, long now) {
-        shedder.served(1, now - command.request.askedAt(), now);
-        if (command.batch != null) {
-            var unused = flight.ended(command.batch.number, now);
-        }
+    void answered(Request request, long now) {
+        shedder.served(1, now - request.askedAt(), now);
     }
 
     Duration retryAfter(Request request, long now) {

@@ -120,14 +120,14 @@ final class CommandTracker {
         for (List<PendingCommand> next = backlog.next(inFlight); !next.isEmpty(); next = backlog.next(inFlight)) {
             if (inFlight.awaitsRound(next.get(0), backlog, now)) {
                 // The window has room, so this short wait is no sign of overload.
-                admission.heldBack(false, 0);
+                admission.heldBack(false);
                 return;
             }
             if (!refuseLate(next, now, out)) {
                 propose(next, now, out);
             }
         }
-        admission.heldBack(backlog.firstUnsent() != null, nextSequence - 1);
+        admission.heldBack(backlog.firstUnsent() != null);
     }
 
     /** Returns whether there were any. */
@@ -192,7 +192,6 @@ final class CommandTracker {
             proposals.add(new ClientRpc.Proposal(command.sequence, command.command));
         }
         inFlight.sent(batch, commands);
-        admission.sent(batch.number, now);
         search.asking();
         long lowest = backlog.lowestOr(nextSequence);
         out.add(new Effect.Send(
@@ -265,7 +264,7 @@ final class CommandTracker {
 
     private void settle(PendingCommand command, Outcome outcome, long now, List<Effect> out) {
         inFlight.answered(command, now);
-        admission.answered(command, now);
+        admission.answered(command.request, now);
         // The session is idle from when the command was logged, which can be long before its outcome arrives.
         if (command.session == session && command.firstSentAt - usedAt > 0) {
             usedAt = command.firstSentAt;

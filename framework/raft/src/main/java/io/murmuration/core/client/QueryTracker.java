@@ -25,10 +25,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends typed queries to other nodes. It tries the members in turn, and temporarily skips one that times out or
- * refuses. A query has no effect, so it is retried elsewhere until its deadline, and the first reply wins. Each node
- * reads linearizably after it has received the query, so any reply reflects all commands that were acknowledged before
- * the query was submitted (thesis 6.4). Not thread-safe.
+ * Sends typed queries to other nodes. It prefers the member that is likely to answer first, and temporarily skips one
+ * that times out or refuses. A query has no effect, so it is retried elsewhere until its deadline, and the first reply
+ * wins. Each node reads linearizably after it has received the query, so any reply reflects all commands that were
+ * acknowledged before the query was submitted (thesis 6.4). Not thread-safe.
  */
 final class QueryTracker {
     /** The maximum number of pending queries. */
@@ -65,6 +65,9 @@ final class QueryTracker {
     /** When each node last answered a query. Bounded by the list of nodes. */
     private final Map<String, Progress> progress = new HashMap<>();
 
+    /** How many pending queries were last sent to each node. */
+    private final Map<String, Integer> unanswered = new HashMap<>();
+
     /** Since when queries have kept being refused by all members as overloaded, and when the last one was. */
     private long overloadedSince;
 
@@ -100,6 +103,10 @@ final class QueryTracker {
         /** The node that it was last sent to. */
         @Nullable
         String node;
+
+        @Nullable
+        String countedAt;
+
         /** Where it is sent next, or null for the next node in turn. */
         @Nullable
         String next;
@@ -211,6 +218,7 @@ final class QueryTracker {
                 continue;
             }
             asked.node = node;
+            countAt(node, asked);
             asked.next = null;
             asked.asked.add(node);
             asked.waiting = true;
@@ -226,7 +234,7 @@ final class QueryTracker {
         }
     }
 
-    /** The next node that is not being skipped, preferably not the one that was tried last. */
+    /** The quickest node that is not being skipped, preferably not the one that was tried last. */
     private String next(Asked asked, long now) {
         if (asked.next != null) {
             return asked.next;
@@ -241,14 +249,42 @@ final class QueryTracker {
         if (first != null && !first.equals(asked.node) && maySend(first, now)) {
             return first;
         }
+        String best = null;
         for (int i = 0; i < nodes.size(); i++) {
             String node = inTurn();
-            if (!node.equals(asked.node) && maySend(node, now)) {
-                return node;
+            if (!node.equals(asked.node)
+                    && Deadline.due(avoided.getOrDefault(node, now), now)
+                    && (best == null || expectedWait(node, now) < expectedWait(best, now))) {
+                best = node;
             }
+        }
+        if (best != null && maySend(best, now)) {
+            turn = nodes.indexOf(best);
+            return best;
         }
         String node = inTurn();
         return node.equals(asked.node) ? inTurn() : node;
+    }
+
+    /** All quick nodes count alike, and so does an idle one whose last answer is too old to tell. */
+    private long expectedWait(String node, long now) {
+        int queued = unanswered.getOrDefault(node, 0);
+        Progress last = progress.get(node);
+        long took = last == null || (queued == 0 && now - last.answeredAt() >= AVOIDED_FOR * settings.tNanos())
+                ? 0
+                : last.answeredAt() - last.sentAt();
+        return (queued + 1) * Math.max(settings.tNanos() / 50, took);
+    }
+
+    /** Counts a query at the node that it was last sent to, or at none. */
+    private void countAt(@Nullable String node, Asked asked) {
+        if (asked.countedAt != null) {
+            unanswered.computeIfPresent(asked.countedAt, (same, count) -> count == 1 ? null : count - 1);
+        }
+        asked.countedAt = asked.hold == null ? node : null;
+        if (asked.countedAt != null) {
+            unanswered.merge(asked.countedAt, 1, Integer::sum);
+        }
     }
 
     private @Nullable String untried(Asked asked, long now) {
@@ -513,6 +549,7 @@ final class QueryTracker {
     }
 
     private void remove(Asked asked) {
+        countAt(null, asked);
         open.remove(asked.request.number());
         unsent.remove(asked.request.number());
         unsentPolls.remove(asked);

@@ -1,5 +1,6 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.log.QueuedMessage.Kind;
 import io.murmuration.core.model.DiskShortage;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.flow.Pipeline;
@@ -28,6 +29,17 @@ final class BatchGate {
 
     private @Nullable HoldReason heldBy;
 
+    /** The kind of work at the head of the queue, and until when it may stay there under a backlog. */
+    private Kind turn = Kind.CALLER;
+
+    private long turnUntil;
+    private long permittedAt;
+
+    /** The kind before it, and its last entry if that was still to be folded. */
+    private Kind formerTurn = Kind.CALLER;
+
+    private long formerTurnTo;
+
     /**
      * The other work of the leader that a batch must wait for.
      *
@@ -54,13 +66,15 @@ final class BatchGate {
             Holders holders,
             DiskQuorum disks,
             DeadlineCheck deadlines,
-            long first) {
+            long first,
+            long now) {
         this.state = state;
         this.proposals = proposals;
         this.holders = holders;
         this.disks = disks;
         this.deadlines = deadlines;
         this.window = new LogWindow(state.settings().timeoutNanos(), first);
+        this.turnUntil = now;
         this.pacer = new FoldPacer(state.settings().timeoutNanos());
     }
 
@@ -78,12 +92,12 @@ final class BatchGate {
         }
         long last = state.tail().lastIndex();
         long unapplied = last - state.applied();
-        int entries = state.measuresFolds() ? window.room(unapplied) : Integer.MAX_VALUE;
+        DiskShortage shortage = disks.shortage(now);
+        boolean dryRuns = state.dryRuns() || shortage.limitsGrowth();
+        int entries = state.measuresFolds() ? room(unapplied, dryRuns, now) : Integer.MAX_VALUE;
         if (entries == 0) {
             return backlog(last - state.commit() > unapplied / 2 ? HoldReason.COMMITS : HoldReason.FOLDS, now);
         }
-        DiskShortage shortage = disks.shortage(now);
-        boolean dryRuns = state.dryRuns() || shortage.limitsGrowth();
         // With dry runs, the leader has more work than its followers anyway.
         if (!dryRuns && pacer.holdsBack(now)) {
             return backlog(HoldReason.LAGGING_MEMBER, now);
@@ -93,6 +107,17 @@ final class BatchGate {
         }
         holders.dryRun().end(state);
         return permit(entries, null, now);
+    }
+
+    /** A dry run ends by itself after a short time. Other batches must be sized by the cost of their kind. */
+    private int room(long unapplied, boolean dryRuns, long now) {
+        if (proposals.firstKind() != turn) {
+            formerTurn = turn;
+            turn = proposals.firstKind();
+            formerTurnTo = dryRuns ? 0 : state.tail().lastIndex();
+        }
+        int entries = window.room(dryRuns ? Kind.CALLER : turn, unapplied);
+        return dryRuns || !proposals.takeTurns(now) ? entries : Math.min(entries, proposals.leadingOfFirstKind());
     }
 
     private @Nullable Permit nextDryRun(int entries, DiskShortage shortage, long now) {
@@ -112,6 +137,7 @@ final class BatchGate {
 
     private Permit permit(int entries, @Nullable DiskShortage dryRunUnder, long now) {
         window.began(now);
+        permittedAt = now;
         return new Permit(entries, dryRunUnder);
     }
 
@@ -165,9 +191,17 @@ final class BatchGate {
         return proposals.isEmpty() ? null : heldBy;
     }
 
-    /** A batch of this many proposals has left the queue. */
-    void taken(int size) {
+    /**
+     * A batch of this many proposals has left the queue. Under a backlog, the next kind of work gets as much time as
+     * the last batch takes, which may be that of many batches of its own.
+     */
+    void taken(int size, long now) {
         lastSize = proposals.isEmpty() ? size : 0;
+        if (proposals.lastTaken() != turn || (state.applied() >= formerTurnTo && now - turnUntil >= 0)) {
+            // A plain state folds the batch again after its dry run.
+            turnUntil = now + 2 * (now - permittedAt);
+            proposals.passTurn(now);
+        }
     }
 
     /** The log has grown, by proposals or by the leader's own entries. */
@@ -185,7 +219,10 @@ final class BatchGate {
     /** The Machine has spent this time on folds. Returns whether a batch has waited for them. */
     boolean folded(long busyNanos, long now) {
         boolean waited = window.isFull();
-        window.applied(state.applied(), busyNanos, now);
+        boolean former = window.measuredTo() < formerTurnTo;
+        turnUntil = former ? now + Math.max(0, turnUntil - now) + busyNanos : turnUntil;
+        Kind kind = state.dryRuns() ? Kind.CALLER : former ? formerTurn : turn;
+        window.applied(kind, state.applied(), busyNanos, now);
         pacer.folded(busyNanos, now);
         return waited;
     }

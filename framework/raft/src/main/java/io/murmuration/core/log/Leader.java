@@ -112,7 +112,7 @@ final class Leader {
         this.rollout = new Rollout(state, replication, transfer, versions, term, at.nanos());
         this.promotion = new LearnerReleaseCheck(state, replication, rollout, term, at.nanos());
         BatchGate.Holders holders = new BatchGate.Holders(transfer, dryRun, rollout, promotion, now -> isFull(0, now));
-        this.gate = new BatchGate(state, proposals, holders, disks, deadlines, noOp);
+        this.gate = new BatchGate(state, proposals, holders, disks, deadlines, noOp, at.nanos());
         append(List.of(new Entry(new EntryId(noOp, term), at.millis(), new NoOp())), at.nanos());
         replication.probeAll(at.nanos());
         this.askAt = at.nanos();
@@ -447,8 +447,7 @@ final class Leader {
         int callers = proposals.size(Kind.CALLER);
         long waited = proposals.waitedNanos(Kind.CALLER, now);
         List<Entry> batch = proposals.take(state.tail().lastIndex(), term, BATCH_BYTES, countMax);
-        gate.taken(batch.size());
-        proposals.passTurn(state.settings().timeoutNanos() / 5, now);
+        gate.taken(batch.size(), now);
         deadlines.taken(callers - proposals.size(Kind.CALLER), waited, now);
         return batch;
     }

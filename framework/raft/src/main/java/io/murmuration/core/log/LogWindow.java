@@ -1,7 +1,10 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.flow.FlightTime;
+import io.murmuration.core.log.QueuedMessage.Kind;
 import io.murmuration.core.model.time.Deadline;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * Limits the leader's unapplied entries to what the group commits and folds in a short time. The rest waits in the
@@ -21,11 +24,8 @@ final class LogWindow {
     private static final int FEW_ENTRIES = 16;
 
     private final long unit;
-    private final FlightTime untilCommitted = new FlightTime();
 
-    // Decaying sums.
-    private double foldNanos;
-    private double folded = INITIAL_ENTRIES;
+    private final Map<Kind, Folds> folds = new EnumMap<>(Kind.class);
 
     /** The entries of earlier terms are not measured, because their results may be in the log. */
     private long measuredTo;
@@ -37,6 +37,8 @@ final class LogWindow {
     private long timed;
     private long entries;
 
+    private long commitNanos;
+    private long commitNanosBefore;
     private long latency;
     private long latencyBefore;
     private long fixedNanos = Long.MAX_VALUE;
@@ -48,21 +50,35 @@ final class LogWindow {
 
     private boolean full;
 
+    /** Decaying sums. */
+    private final class Folds {
+        double nanos = unit / 5.0;
+        double count = INITIAL_ENTRIES;
+    }
+
     LogWindow(long electionTimeoutNanos, long firstIndex) {
         this.unit = electionTimeoutNanos;
-        this.foldNanos = unit / 5.0;
+        for (Kind kind : Kind.values()) {
+            folds.put(kind, new Folds());
+        }
         this.measuredTo = firstIndex;
     }
 
     /** How many entries the next batch may have. Those that are being replicated do not occupy the Machine. */
-    int room(long unapplied) {
-        double perNano = folded / Math.max(1, foldNanos);
-        int byFolds = Math.max(ENTRIES_MIN, (int) ((unit / 5.0 + 2.0 * untilCommitted.nanos()) * perNano));
+    int room(Kind kind, long unapplied) {
+        Folds recent = Objects.requireNonNull(folds.get(kind));
+        double perNano = recent.count / Math.max(1, recent.nanos);
+        int byFolds =
+                Math.max(ENTRIES_MIN, (int) ((unit / 5.0 + 2.0 * Math.min(commitNanos, commitNanosBefore)) * perNano));
         int byLatency =
                 Math.max(ENTRIES_MIN, (int) Math.max(limitByLatency, Math.min(FEW_ENTRIES, unit / 25.0 * perNano)));
         long room = Math.min(byFolds / 2, Math.min(byFolds, byLatency) - unapplied);
         full = room <= 0;
         return full ? 0 : (int) room;
+    }
+
+    long measuredTo() {
+        return measuredTo;
     }
 
     /** Whether the last batch found no room. */
@@ -76,7 +92,6 @@ final class LogWindow {
     }
 
     void appended(long last, long applied, long now) {
-        untilCommitted.began(last, now);
         if (timed == 0 && beganAt != Deadline.NEVER) {
             timed = last;
             entries = last - applied;
@@ -85,11 +100,12 @@ final class LogWindow {
     }
 
     void committed(long index, long now) {
-        var unused = untilCommitted.ended(index, now);
         if (appendedAt == Deadline.NEVER || index < timed) {
             return;
         }
         long nanos = now - appendedAt;
+        commitNanosBefore = commitNanos;
+        commitNanos = nanos;
         appendedAt = Deadline.NEVER;
         boolean fewerDidNotHelp = entries <= 0.7 * slowEntries && nanos >= 0.85 * slowNanos;
         fixedNanos = entries <= FEW_ENTRIES || fewerDidNotHelp ? nanos : Math.min(fixedNanos, nanos);
@@ -102,11 +118,12 @@ final class LogWindow {
     }
 
     /** The Machine has spent this time on folds and dry runs since its last report. */
-    void applied(long index, long busyNanos, long now) {
+    void applied(Kind kind, long index, long busyNanos, long now) {
         if (index > measuredTo) {
             double kept = 1 / (1.25 + 10.0 * busyNanos / unit);
-            foldNanos = foldNanos * kept + busyNanos;
-            folded = folded * kept + (index - measuredTo);
+            Folds recent = Objects.requireNonNull(folds.get(kind));
+            recent.nanos = recent.nanos * kept + busyNanos;
+            recent.count = recent.count * kept + (index - measuredTo);
             measuredTo = index;
         }
         if (timed != 0 && index >= timed) {

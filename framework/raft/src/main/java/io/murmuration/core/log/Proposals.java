@@ -62,6 +62,9 @@ final class Proposals {
     /** The messages with commands in {@link #queue} or {@link #appended}, by Gateway instance id, oldest first. */
     private final Map<UUID, ArrayDeque<QueuedMessage>> uncommitted = new HashMap<>();
 
+    /** From this wait on, the kinds of work take turns. */
+    private final long backlogNanos;
+
     private int queued;
     private int queuedOwn;
     private int queuedEssential;
@@ -74,6 +77,10 @@ final class Proposals {
         long last() {
             return first.index() + until - from - 1;
         }
+    }
+
+    Proposals(long electionTimeoutNanos) {
+        this.backlogNanos = electionTimeoutNanos / 5;
     }
 
     /** The size that a message counts against the limits. */
@@ -219,13 +226,30 @@ final class Proposals {
         count(copy, 1);
     }
 
-    /**
-     * Moves the kind of work that was taken last behind the others, if anything has waited this long. No dry run may be
-     * in flight.
-     */
-    void passTurn(long waitedNanosMin, long now) {
-        int behind = size(lastTaken);
-        if (behind == 0 || behind == queued || waitedNanos(now) < waitedNanosMin) {
+    Kind lastTaken() {
+        return lastTaken;
+    }
+
+    Kind firstKind() {
+        return queue.element().kind;
+    }
+
+    /** How many entries precede the first of another kind. */
+    int leadingOfFirstKind() {
+        return queue.stream()
+                .takeWhile(copy -> copy.kind == firstKind())
+                .mapToInt(copy -> copy.payloads.size() - copy.taken)
+                .sum();
+    }
+
+    /** Whether several kinds of work are queued, and one has had to wait. */
+    boolean takeTurns(long now) {
+        return queued > 0 && size(firstKind()) < queued && waitedNanos(now) >= backlogNanos;
+    }
+
+    /** Moves the kind that was taken last behind the others, if they take turns. No dry run may be in flight. */
+    void passTurn(long now) {
+        if (!takeTurns(now)) {
             return;
         }
         List<QueuedMessage> overtaken = new ArrayList<>();

@@ -45,7 +45,7 @@ public final class ReplicatedLog {
     private static final long CLOSED = -1;
 
     private final LogState state;
-    private final Proposals proposals = new Proposals();
+    private final Proposals proposals;
     private final RecentGateways gateways = new RecentGateways();
     private long fence = CLOSED;
     private Follower follower;
@@ -63,6 +63,7 @@ public final class ReplicatedLog {
      */
     public ReplicatedLog(Peer self, LogSettings settings, Recovered recovered) {
         this.state = new LogState(self, settings, recovered);
+        this.proposals = new Proposals(settings.timeoutNanos());
         this.follower = new Follower(state, CLOSED);
         this.members = new MembersDesk(state, () -> leader);
         state.memoryPolicy().share(Long.MAX_VALUE, false);

@@ -2,6 +2,7 @@ package io.murmuration.core.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.log.QueuedMessage.Kind;
 import org.junit.jupiter.api.Test;
 
 final class LogWindowTest {
@@ -16,14 +17,14 @@ final class LogWindowTest {
     private int rounds(int count, long fixedMillis, long writeMillis, long foldMillis) {
         int size = 0;
         for (int round = 0; round < count; round++) {
-            size = Math.min(1_000, window.room(0));
+            size = Math.min(1_000, window.room(Kind.CALLER, 0));
             window.began(now);
             window.appended(index + size, index, now);
             index += size;
             now += (fixedMillis + size * writeMillis) * MILLI;
             window.committed(index, now);
             now += (queryMillis + size * foldMillis) * MILLI;
-            window.applied(index, size * foldMillis * MILLI, now);
+            window.applied(Kind.CALLER, index, size * foldMillis * MILLI, now);
         }
         return size;
     }

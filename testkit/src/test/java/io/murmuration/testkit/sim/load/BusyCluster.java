@@ -5,6 +5,7 @@ import io.murmuration.GroupClient;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.wait.WaitBudget;
+import io.murmuration.core.apply.FoldMonitor;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.StoreRecord;
@@ -47,6 +48,12 @@ final class BusyCluster implements Environment, SimObserver {
     long foldNanos;
     long queryNanos;
 
+    /** A member whose steps take a hundred times as long, or null. */
+    SimNode slow;
+
+    /** What the fold of a timer takes in addition. */
+    long timerNanos;
+
     /** How many other groups share the thread of each Machine, and are as busy. */
     int busyNeighbours;
 
@@ -79,6 +86,7 @@ final class BusyCluster implements Environment, SimObserver {
     private final Map<SimNode, Integer> unsyncedEntries = new HashMap<>();
     private long now;
     private long order;
+    private SimNode running;
 
     /** The time that the current step has taken so far. */
     private long spent;
@@ -135,7 +143,7 @@ final class BusyCluster implements Environment, SimObserver {
     }
 
     void spend(long nanos) {
-        spent += nanos;
+        spent += running != null && running == slow ? 100 * nanos : nanos;
     }
 
     void later(long nanos, Runnable action) {
@@ -166,10 +174,19 @@ final class BusyCluster implements Environment, SimObserver {
         long instance = node.instanceOf(actor);
         Runnable guarded = () -> {
             if (node.hears(actor) && node.instanceOf(actor) == instance) {
+                running = node;
                 action.run();
             }
         };
         later(nanos, actor == ActorKind.MACHINE ? () -> machines.get(node).add(guarded) : guarded);
+    }
+
+    /** Ends a slice or a dry run when a production node does. */
+    private final class Turn implements FoldMonitor {
+        @Override
+        public boolean isTurnOver() {
+            return spent >= 100 * MILLI;
+        }
     }
 
     private final class Mailbox {
@@ -250,6 +267,11 @@ final class BusyCluster implements Environment, SimObserver {
     @Override
     public void won(SimNode node, long term) {
         elections++;
+        members().stream()
+                .filter(SimNode::up)
+                .map(SimNode::machine)
+                .filter(Objects::nonNull)
+                .forEach(machine -> machine.appliedState().evaluator().reportTo(new Turn(), false));
     }
 
     @Override

@@ -105,7 +105,7 @@ final class CostlyMachine {
     }
 
     private Applied<Chain, Void> wave(Chain chain, Wave wave, Meta meta) {
-        cluster.spend(cluster.foldNanos);
+        cluster.spend(cluster.foldNanos + (wave.timers() == 0 ? cluster.timerNanos : 0));
         Applied<Chain, Void> result = Applied.of(chain);
         for (int timer = 0; timer < wave.timers(); timer++) {
             result = result.schedule("wave" + timer, TIMER, new Wave(wave.id(), 0));

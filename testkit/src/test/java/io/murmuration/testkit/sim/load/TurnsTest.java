@@ -105,6 +105,41 @@ final class TurnsTest {
     }
 
     @Test
+    void cheapCommandsGetAsMuchTimeAsCostlyTimers() {
+        for (Kind kind : Kind.values()) {
+            for (long millis : List.of(20L, kind == Kind.ENTITIES ? 400L : 100L)) {
+                OpenCallers callers = callersOfTheLeader(kind, MILLI);
+                cluster.timerNanos = millis * MILLI;
+                cluster.await(cluster.client(cluster.leader()).ask(new CostlyMachine.Wave(0, 1_000), TIMEOUT));
+                callers.offer(100, 7 * SECOND);
+                List<Attempt> commands = callers.offer(100, 6 * SECOND);
+                cluster.run(SECOND);
+
+                assertThat(endings(commands)).as("%s, %d ms", kind, millis).containsOnlyKeys(Ending.ANSWERED);
+                assertThat(OpenCallers.slowestMillis(commands)).isLessThan(1_500);
+            }
+        }
+    }
+
+    @Test
+    void aSlowFollowerGetsFewQueries() {
+        cluster = new BusyCluster(Kind.ENTITIES, 1);
+        cluster.queryNanos = MILLI;
+        cluster.slow = cluster.followers().get(0);
+        SimNode client = cluster.startClients(1).get(0);
+        AtomicInteger answers = new AtomicInteger();
+        for (int caller = 0; caller < 4; caller++) {
+            keepCalling(() -> cluster.client(client).query(new CostlyMachine.Show("k0"), MINUTE), answers);
+        }
+        cluster.run(3 * SECOND);
+        int besideIt = answers.get();
+        cluster.slow.host().crash(0);
+        cluster.run(3 * SECOND);
+
+        assertThat(besideIt).isGreaterThan((answers.get() - besideIt) * 9 / 10);
+    }
+
+    @Test
     void timersTakeTurnsWithABatchJob() {
         OpenCallers callers = callersOfTheLeader(Kind.ENTITIES, 5 * MILLI);
         cluster.await(cluster.client(cluster.leader()).ask(new CostlyMachine.Wave(0, 100), TIMEOUT));
