@@ -11,6 +11,8 @@ final class FollowerContact {
             ? Long.signum(one.heardAt - other.heardAt)
             : Long.compare(other.answered, one.answered);
 
+    private static final int SAMPLE_TIMEOUTS = 10;
+
     long heardAt;
     long sentAt;
     long answered;
@@ -21,9 +23,31 @@ final class FollowerContact {
     @Nullable
     HeartbeatReply said;
 
+    /** How many stored entries it has yet to apply, if it lags by more than a sample and gains no ground; else 0. */
+    long unapplied;
+
+    private @Nullable HeartbeatReply sample;
+    private long sampledAt;
+
     FollowerContact(long now) {
         heardAt = now;
         sentAt = now;
         returnedAt = now;
+    }
+
+    void sampleFolds(HeartbeatReply reply, long timeout, long now) {
+        HeartbeatReply before = sample;
+        boolean behind = before != null && reply.applied() < before.last().index();
+        unapplied = behind ? unapplied : 0;
+        if (before == null || now - sampledAt >= SAMPLE_TIMEOUTS * timeout) {
+            long gap = reply.last().index() - reply.applied();
+            // Once reported, it must gain clearly, or the finding would come and go.
+            double gapBefore =
+                    before == null ? 0 : (before.last().index() - before.applied()) * (unapplied > 0 ? 0.99 : 1);
+            boolean advances = before != null && reply.applied() > before.applied();
+            unapplied = behind && advances && gap >= gapBefore ? gap : 0;
+            sample = reply;
+            sampledAt = now;
+        }
     }
 }

@@ -175,6 +175,7 @@ final class Leadership {
             return;
         }
         transfers.heard(from, follower, reply, now);
+        follower.sampleFolds(reply, state.timeout, now);
         follower.heardAt = now;
         if (reply.round() >= follower.answered) {
             follower.answered = reply.round();
@@ -399,7 +400,8 @@ final class Leadership {
         List<Heard> heard = new ArrayList<>();
         followers.forEach((peer, follower) -> {
             HeartbeatReply said = follower.said;
-            heard.add(new Heard(peer, quiescent ? 0 : now - follower.heardAt, said == null || said.healthy()));
+            heard.add(new Heard(
+                    peer, quiescent ? 0 : now - follower.heardAt, said == null || said.healthy(), follower.unapplied));
         });
         return heard;
     }

@@ -61,6 +61,9 @@ record FollowerExplainer(
             return name + " responds, but reports that it is shutting down or that its disk, Log actor or fold is"
                     + " stalled";
         }
+        if (unapplied() > 0) {
+            return String.format(Locale.ROOT, "%s has stored %,d entries that it has not applied", name, unapplied());
+        }
         return follower.match() >= end ? null : lagging(name, end);
     }
 
@@ -167,6 +170,11 @@ record FollowerExplainer(
     /** Why the member stays behind although it makes progress, and the remedy; null if that is not the case. */
     @Nullable
     String advice() {
+        if (unapplied() > 0 && silence() < SILENT_TIMEOUTS * timeout) {
+            return follower.peer().node()
+                    + " cannot keep up, because it applies the entries more slowly than the leader."
+                    + " Check what its folds wait for, give it more CPU time, replace it, or reduce the load.";
+        }
         Lag lag = follower.lag();
         boolean advances = switch (follower.replicationState()) {
             case LACKS, DAMAGED -> false;
@@ -176,6 +184,10 @@ record FollowerExplainer(
         return lag != null && lag.persists() && advances && silence() < SILENT_TIMEOUTS * timeout
                 ? lag.advice(follower.peer().node())
                 : null;
+    }
+
+    private long unapplied() {
+        return heard == null ? 0 : heard.unapplied();
     }
 
     /** The time since any actor of the member last responded. */
