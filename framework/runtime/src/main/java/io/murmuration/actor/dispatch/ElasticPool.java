@@ -59,6 +59,9 @@ public final class ElasticPool extends AbstractExecutorService {
     /** Threads that could run count as starved if together they get less than this share of a core. */
     private static final double STARVED_CORES = 0.25;
 
+    /** How many tasks of other threads a busy worker adds to its own after each task. */
+    private static final int ADMITTED_MAX = 64;
+
     private static final long WARN_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final Logger LOG = LoggerFactory.getLogger(ElasticPool.class);
 
@@ -326,6 +329,21 @@ public final class ElasticPool extends AbstractExecutorService {
                 } else {
                     thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
                 }
+            }
+            admitSubmissions();
+        }
+
+        /**
+         * A worker prefers the tasks that it has submitted itself, and an actor with a full mailbox keeps submitting
+         * itself. As many such actors as threads would keep all others out.
+         */
+        private void admitSubmissions() {
+            for (int left = getQueuedTaskCount() > 0 ? ADMITTED_MAX : 0; left > 0; left--) {
+                ForkJoinTask<?> waiting = pollSubmission();
+                if (waiting == null) {
+                    return;
+                }
+                var unused = waiting.fork();
             }
         }
     }

@@ -63,6 +63,30 @@ final class ElasticPoolTest {
     }
 
     @Test
+    void tasksThatKeepResubmittingThemselvesLetOthersRun() throws InterruptedException {
+        ElasticPool pool = pool(2, Long.MAX_VALUE);
+        CountDownLatch running = new CountDownLatch(2);
+        for (int busy = 0; busy < 2; busy++) {
+            pool.execute(new Runnable() {
+                @Override
+                public void run() {
+                    running.countDown();
+                    if (release.getCount() > 0) {
+                        pool.execute(this);
+                    }
+                }
+            });
+        }
+        running.await();
+        CountDownLatch ran = new CountDownLatch(20);
+        for (int other = 0; other < 20; other++) {
+            pool.execute(ran::countDown);
+        }
+
+        assertThat(ran.await(30, SECONDS)).isTrue();
+    }
+
+    @Test
     void growsPastBlockedThreadsAndShrinksAgain() {
         ElasticPool pool = pool(1_024, Long.MAX_VALUE);
         for (int i = 0; i < 40; i++) {
