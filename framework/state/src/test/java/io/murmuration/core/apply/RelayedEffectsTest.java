@@ -99,6 +99,19 @@ final class RelayedEffectsTest implements LeaderPort {
     }
 
     @Test
+    void anUnavailableReceiverLeavesRoomForTheEffectsOfOthers() {
+        group.apply(group.proposed("a", toReceiver("down", BACKLOG)));
+        assertThat(dryRun(group.proposed("b", toReceiver("up", 1)))).isNotNull();
+
+        unavailable(after(5_000 + 1_000), false);
+        assertThat(dryRun(group.proposed("b", toReceiver("up", 1)))).isNull();
+        assertThat(dryRun(group.proposed("c", toReceiver("down", 1)))).isNotNull();
+
+        group.apply(group.proposed("d", toReceiver("other", BACKLOG / 2)));
+        assertThat(dryRun(group.proposed("b", toReceiver("up", 1)))).isNotNull();
+    }
+
+    @Test
     void anUnavailableReceiverGetsOneProbeASecondAndEverythingOnceItAnswers() {
         group.apply(group.proposed("a", toReceiver("down", 20)));
         unavailable(after(0), false);

@@ -22,6 +22,8 @@ import io.murmuration.machine.spi.EntityRefused;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +70,7 @@ final class Admission {
     Admission(
             AppliedState<?> state,
             SentCommands sent,
+            Supplier<Set<String>> unavailable,
             GrowthCheck growth,
             DiskCheck disk,
             Upgrades upgrades,
@@ -79,7 +82,7 @@ final class Admission {
         this.disk = disk;
         ResultPartitions partitions = new ResultPartitions(blueprint.machine(), sent, blueprint.codec());
         ReplyCheck replies = new ReplyCheck(state, sent);
-        BacklogCheck backlog = new BacklogCheck(state, sent);
+        BacklogCheck backlog = new BacklogCheck(state, sent, unavailable);
         this.beforeFold = List.of(
                 (next, conditions) -> checkKey(next, conditions.keyBytesMax()),
                 (next, conditions) -> upgrades.refusal(Objects.requireNonNull(next.command())),

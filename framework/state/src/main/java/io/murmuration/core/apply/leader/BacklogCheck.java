@@ -14,8 +14,10 @@ import io.murmuration.machine.spi.Relayed;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether the backlog has room for the effects of a change. The limit depends on the command's origin. */
@@ -24,8 +26,11 @@ final class BacklogCheck {
     private final AppliedState<?> state;
     private final MachineOptions.Backlog limit;
     private final Predicate<Encoded> isSent;
+    private final Supplier<Set<String>> unavailable;
 
-    BacklogCheck(AppliedState<?> state, SentCommands sent) {
+    /** {@code unavailable} returns the receivers of relayed effects that cannot be reached. */
+    BacklogCheck(AppliedState<?> state, SentCommands sent, Supplier<Set<String>> unavailable) {
+        this.unavailable = unavailable;
         this.state = state;
         this.limit = state.blueprint().machine().options().backlog();
         this.isSent = effect -> sent.includes(effect, state.blueprint().codec());
@@ -52,13 +57,31 @@ final class BacklogCheck {
 
     private @Nullable String whyFullForCommand(Change change) {
         if (!(change.fold().command() instanceof Relayed<?> relayed)) {
-            return change.actions().isEmpty() ? null : whyFull(change.actions(), this::whyFullForCaller);
+            String why = change.actions().isEmpty() ? null : whyFull(change.actions(), this::whyFullForCaller);
+            return why != null && passesUnavailableReceivers(change.actions()) ? null : why;
         }
         // A node that is rolled back to 0.2.0 could not decode it, and does not decode an aborted command.
         if (relayed.senderFill() > 0 && !state.rules().logsSenderFill()) {
             return "the backlog of its sender is full.";
         }
         return whyFull(change.actions(), queue -> effects().whyFullForRelayed(queue, limit, relayed.senderFill()));
+    }
+
+    /** While a receiver is unavailable, its effects fill the backlog. All others then get half of the limits more. */
+    private boolean passesUnavailableReceivers(List<Prepared> actions) {
+        Set<String> down = unavailable.get();
+        return !down.isEmpty()
+                && effects().count() - limit.effects() < limit.effects() / 2
+                && effects().bytes() - limit.bytes() < limit.bytes() / 2
+                && actions.stream()
+                        .allMatch(each -> !(each.action() instanceof Action.Emit emit) || passes(emit, down));
+    }
+
+    private boolean passes(Action.Emit emit, Set<String> down) {
+        String queue = ManagedState.nameOf(emit.key());
+        return effects().roomOf(queue, limit) > 0
+                && state.managed().timers.countIn(queue) == 0
+                && !(emit.effect() instanceof Relayed<?> relayed && down.contains(relayed.receiver()));
     }
 
     /**

@@ -146,6 +146,10 @@ final class Deliveries {
         this.port = port;
     }
 
+    Set<String> unavailable() {
+        return receivers.unavailable();
+    }
+
     void limitData(HeapQuota room) {
         inFlight.limit(room);
     }

@@ -16,6 +16,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.table.TableFailed;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -41,6 +42,7 @@ final class DryRuns {
     private final Blueprint<?> blueprint;
     private final AppliedState<?> committed;
     private final SentCommands sent;
+    private final Supplier<Set<String>> unavailable;
     private final RowTable.Guard guard;
     private final LeaderPort port;
     private final BiConsumer<Payload.EffectCompleted, Refusal> resultRefused;
@@ -66,6 +68,7 @@ final class DryRuns {
             Blueprint<?> blueprint,
             AppliedState<?> committed,
             SentCommands sent,
+            Supplier<Set<String>> unavailable,
             RowTable.Guard guard,
             LeaderPort port,
             BiConsumer<Payload.EffectCompleted, Refusal> resultRefused) {
@@ -73,6 +76,7 @@ final class DryRuns {
         this.blueprint = blueprint;
         this.committed = committed;
         this.sent = sent;
+        this.unavailable = unavailable;
         this.guard = guard;
         this.port = port;
     }
@@ -133,7 +137,7 @@ final class DryRuns {
                 state.replaceTable(table.guardedBy(guard.withRollbacks(this::rolledBack)));
             }
             state.evaluator().reportTo(committed.evaluator().monitor(), true);
-            copy = new SpeculativeState(state, result.mutable, committed, sent, room, unfinished, port);
+            copy = new SpeculativeState(state, result.mutable, committed, sent, unavailable, room, unfinished, port);
         }
         if (result.failure != null) {
             port.report(

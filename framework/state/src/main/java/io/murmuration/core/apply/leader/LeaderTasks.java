@@ -88,6 +88,7 @@ public final class LeaderTasks {
                 machine.blueprint(),
                 state,
                 limits.sent(),
+                deliveries::unavailable,
                 new RowTable.Guard(
                         withheld::requireReadable, relations == null ? any -> {} : relations::require, port::warn),
                 port,

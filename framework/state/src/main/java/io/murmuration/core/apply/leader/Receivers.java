@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,6 +147,14 @@ final class Receivers<E> {
 
     private Receiver receiver(String name) {
         return Objects.requireNonNull(byName.get(name));
+    }
+
+    /** The receivers that are only being probed. */
+    Set<String> unavailable() {
+        return byName.values().stream()
+                .filter(each -> each.pauses > 0)
+                .map(each -> each.name)
+                .collect(Collectors.toSet());
     }
 
     int running() {

@@ -17,6 +17,8 @@ import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.SchemaChange.Step;
 import io.murmuration.machine.spi.Relayed;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +61,7 @@ final class SpeculativeState {
             boolean mutable,
             AppliedState<?> committed,
             SentCommands sent,
+            Supplier<Set<String>> unavailable,
             HeapQuota room,
             UnfinishedFolds unfinished,
             LeaderPort port) {
@@ -74,7 +77,7 @@ final class SpeculativeState {
         copy.evaluator().meterWith(meter);
         this.results = new ResultWriter(copy);
         this.upgrades = new Upgrades(copy, results);
-        this.admission = new Admission(copy, sent, growth, disk, upgrades, unfinished);
+        this.admission = new Admission(copy, sent, unavailable, growth, disk, upgrades, unfinished);
         this.unfinished = unfinished;
         this.port = port;
     }
