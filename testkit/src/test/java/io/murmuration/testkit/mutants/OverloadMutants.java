@@ -95,6 +95,9 @@ final class OverloadMutants {
                                 "expectedWait(node, now) < expectedWait(best, now)",
                                 "false")
                         .caughtByUnitTest(TURNS + "aSlowFollowerGetsFewQueries"),
+                Mutant.of("reads stay in order while callers leave", SOURCE, "each runs as its caller gives up")
+                        .patch("actor/gateway/ReadQueue.java", "now - newestFirstUntil < 0", "false")
+                        .caughtByUnitTest(TURNS + "queriesAreAnsweredWhileTheirCallersKeepLeaving"),
                 Mutant.of("reads never end their turn", SOURCE, "commands and reads wait in the mailbox")
                         .patch("actor/gateway/ReadQueue.java", "return turnLeft <= 0;", "return false;")
                         .caughtByUnitTest(PEAKS + "aPeakOfQueriesIsServed"),

@@ -1,6 +1,5 @@
 package io.murmuration.actor.gateway;
 
-import io.murmuration.NotAppliedException;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.core.apply.ReadContext;
@@ -88,7 +87,7 @@ final class ReadBatch implements Consumer<ReadContext> {
     }
 
     private void refuse(PendingRead read) {
-        Supplier<NotAppliedException> refusal = queue.refusal(read);
+        Supplier<RuntimeException> refusal = queue.refusal(read);
         readers.decided(read.outcome(), caller -> caller.fail(refusal.get()));
     }
 

@@ -9,15 +9,16 @@ import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.model.flow.LoadShedder;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Runs the reads whose index has been applied, in order, and refuses those that would be answered too late. Reads take
- * turns with the Machine's other work. A query or a fold cannot be interrupted, so the side that overruns its turn
- * lengthens the next one of the other. Bounded by the reads that the client may hand over. It belongs to one Machine,
- * and runs on its thread.
+ * Runs the reads whose index has been applied, and refuses those that would be answered too late. Reads take turns with
+ * the Machine's other work. A query or a fold cannot be interrupted, so the side that overruns its turn lengthens the
+ * next one of the other. Bounded by the reads that the client may hand over. It belongs to one Machine, and runs on its
+ * thread.
  */
 final class ReadQueue {
     private final String group;
@@ -44,6 +45,12 @@ final class ReadQueue {
 
     private long creditedAt;
 
+    /**
+     * Until when the newest reads run first. Callers that leave have stated no deadline, and in a queue as long as
+     * their patience, each read would run just as its caller gives up.
+     */
+    private long newestFirstUntil;
+
     private long now;
 
     ReadQueue(
@@ -60,6 +67,7 @@ final class ReadQueue {
         this.later = later;
         this.creditedAt = clock.getAsLong();
         this.servedAt = creditedAt - unit;
+        this.newestFirstUntil = creditedAt;
         this.shedder = new LoadShedder(unit);
     }
 
@@ -84,8 +92,10 @@ final class ReadQueue {
 
     /** Judges a read that has waited, after those before it, and counts it if it is expected to run. */
     private boolean keeps(PendingRead read, long queuedAt, boolean others) {
-        if (read.outcome().isSettled()) {
-            return true;
+        boolean abandoned = read.outcome().isAbandoned();
+        if (abandoned || read.outcome().isSettled()) {
+            newestFirstUntil = abandoned ? now + 2 * unit : newestFirstUntil;
+            return false;
         }
         long waitMax = waitMax(read);
         if (waitMax < 0
@@ -113,7 +123,10 @@ final class ReadQueue {
         return read.request().deadline() - now - shedder.needed(shedder.interval(now), read.timeout());
     }
 
-    Supplier<NotAppliedException> refusal(PendingRead read) {
+    Supplier<RuntimeException> refusal(PendingRead read) {
+        if (read.outcome().isAbandoned()) {
+            return CancellationException::new;
+        }
         Duration after = shedder.retryAfter(read.timeout(), now);
         return () -> new NotAppliedException.Overloaded(
                 "This node gets more reads of group " + group + " than it can answer within their timeout ("
@@ -167,9 +180,12 @@ final class ReadQueue {
         try {
             while (!paused && !batches.isEmpty()) {
                 // A batch that throws must never be reported as done, because the next Machine repeats its reads.
-                ReadBatch next = batches.remove();
+                boolean newest = now - newestFirstUntil < 0;
+                ReadBatch next = newest ? batches.removeLast() : batches.remove();
                 paused = !next.run(context);
-                if (paused) {
+                if (paused && newest) {
+                    batches.add(next);
+                } else if (paused) {
                     batches.push(next);
                 }
             }

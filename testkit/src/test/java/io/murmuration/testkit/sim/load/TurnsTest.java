@@ -140,6 +140,24 @@ final class TurnsTest {
     }
 
     @Test
+    void queriesAreAnsweredWhileTheirCallersKeepLeaving() {
+        cluster = new BusyCluster(Kind.PLAIN, 1);
+        cluster.queryNanos = 20 * MILLI;
+        AtomicInteger answers = new AtomicInteger();
+        for (int call = 0; call < 1_000; call++) {
+            CompletableFuture<?> query = cluster.client(cluster.leader())
+                    .query(new CostlyMachine.Show("k0"), MINUTE)
+                    .toCompletableFuture();
+            long asked = cluster.now();
+            var unused = query.thenRun(() -> answers.addAndGet(cluster.now() - asked < 600 * MILLI ? 1 : 0));
+            cluster.later(SECOND, () -> query.cancel(false));
+            cluster.run(SECOND / 75);
+        }
+
+        assertThat(answers).as("answers in time, of about 660 that fit").hasValueGreaterThan(500);
+    }
+
+    @Test
     void timersTakeTurnsWithABatchJob() {
         OpenCallers callers = callersOfTheLeader(Kind.ENTITIES, 5 * MILLI);
         cluster.await(cluster.client(cluster.leader()).ask(new CostlyMachine.Wave(0, 100), TIMEOUT));
