@@ -228,6 +228,15 @@ final class SlowFoldsIT {
         assertThat(join(command)).isOne();
     }
 
+    @Test
+    void aLeaderKeepsItsRoleThroughQueriesOfMoreThanAnElectionTimeout() {
+        for (int each = 0; each < 6; each++) {
+            join(leader.query(new Count(900), LONG));
+        }
+
+        assertThat(join(leader.status()).term()).isEqualTo(term);
+    }
+
     private void assertHealthyUntil(Supplier<Boolean> done) {
         List<Finding> findings = new ArrayList<>();
         await().atMost(LONG).until(() -> {

@@ -44,12 +44,14 @@ public sealed interface ElectionMessage
     /**
      * Log's reply to {@link LogMessage.HealthProbe}.
      *
+     * @param durable the index up to which the log is on this node's disk
      * @param writing whether an entry or any other record is waiting for the disk
      * @param written the sequence number of the last write of any kind that the Store has acknowledged
      * @param pieces a count that rises while a large entry makes progress toward a follower
      * @param starting whether Log has yet to learn from a leader that it has all committed entries
      */
-    record LogHealth(EntryId last, long commit, boolean writing, long written, long pieces, boolean starting)
+    record LogHealth(
+            EntryId last, long commit, long durable, boolean writing, long written, long pieces, boolean starting)
             implements Local {}
 
     /** A step of a leadership transfer, from Log. */

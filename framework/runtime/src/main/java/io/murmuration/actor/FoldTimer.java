@@ -8,9 +8,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.text.Printable;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
-import java.util.HashMap;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -21,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * repeats it, so a slow one that counted as a stall would never be logged. Thread-safe; on the hot path.
  *
  * <p>A fold is tolerated for a while if it computes, because it would take as long on any member. One that blocks may
- * wait for this node's disk, so it is tolerated only after a dry run of its class has been slow here and has ended, and
- * only if no fit voter could take over. A fold that is slow on every node leaves none of them fit.
+ * wait for this node's disk, so it is tolerated only after a dry run has been slow here and has ended, and only if no
+ * fit voter could take over. A fold that is slow on every node leaves none of them fit.
  */
 public final class FoldTimer implements FoldMonitor {
     /** After this time, the Machine turns to its other messages. */
@@ -57,9 +55,6 @@ public final class FoldTimer implements FoldMonitor {
     private final Predicate<Thread> computes;
     private final ActorProgress progress = new ActorProgress();
 
-    /** Bounded by the classes of the machine's commands. */
-    private final Map<String, Allowance> allowances = new HashMap<>(0);
-
     /** Null between messages. */
     private @Nullable Thread thread;
 
@@ -70,23 +65,21 @@ public final class FoldTimer implements FoldMonitor {
     /** Whether no fit voter could take over at some time in this step. One that recovers must not interrupt it. */
     private boolean irreplaceable;
 
+    /** How long a fold may then block, and until when that holds. */
+    private long allowance;
+
+    private long allowedUntil;
     private @Nullable Fold fold;
     private @Nullable String slow;
 
     /** Null unless the machine has entities. */
     private volatile @Nullable Function<PreparedEntry, String> fingerprints;
 
-    private record Allowance(long nanos, long until) {}
-
     private record Fold(PreparedEntry entry, Object command, boolean dryRun) {
-        String type() {
-            return FoldFailed.nameOf(command);
-        }
-
         String name() {
             ManagedState.Timer timer = entry.timer();
             ManagedState.Effect effect = entry.effect();
-            return type()
+            return FoldFailed.nameOf(command)
                     + (timer == null ? "" : " for the timer " + Printable.of(timer.key(), KEY_CHARS_MAX))
                     + (effect == null ? "" : " for the effect " + effect.id());
         }
@@ -144,15 +137,10 @@ public final class FoldTimer implements FoldMonitor {
         slow = String.format(Locale.ROOT, "%s took %,d ms", ended.name(), nanos / 1_000_000);
         if (ended.dryRun()) {
             // It grows in steps, so that one long hang does not hide the next for as long.
-            long before = allowanceOf(ended, now);
-            long allowed = Math.min(2 * nanos, Math.max(2 * COMPUTING_TIMEOUTS * timeout, 4 * before));
-            allowances.put(ended.type(), new Allowance(Math.max(before, allowed), now + REMEMBERED * nanos));
+            long before = now - allowedUntil < 0 ? allowance : 0;
+            allowance = Math.max(before, Math.min(2 * nanos, Math.max(2 * COMPUTING_TIMEOUTS * timeout, 4 * before)));
+            allowedUntil = now + REMEMBERED * nanos;
         }
-    }
-
-    private long allowanceOf(@Nullable Fold of, long now) {
-        Allowance known = of == null ? null : allowances.get(of.type());
-        return known == null || now - known.until() >= 0 ? 0 : known.nanos();
     }
 
     @Override
@@ -177,13 +165,17 @@ public final class FoldTimer implements FoldMonitor {
         long now = clock.getAsLong();
         long nanos = now - stepAt;
         irreplaceable |= !replaceable && nanos >= timeout / 2;
-        boolean tolerates = thread != null
-                && folding
+        boolean tolerates = isFolding()
                 && nanos >= timeout / 2
-                && ((irreplaceable && nanos < allowanceOf(fold, now))
+                && ((irreplaceable && fold != null && nanos < allowance && now - allowedUntil < 0)
                         || (nanos < COMPUTING_TIMEOUTS * timeout && computes.test(thread)));
         workedAt = tolerates ? now : workedAt;
         return tolerates;
+    }
+
+    /** Whether the Machine is folding, rather than answering a query or waiting for a message or a thread. */
+    public synchronized boolean isFolding() {
+        return thread != null && folding;
     }
 
     /** Whether the Machine is handling a message, and makes progress. */

@@ -50,6 +50,7 @@ final class FoldTimerTest {
         timer.beginTurn();
         now += T;
         assertThat(timer.isBusy()).isTrue();
+        assertThat(timer.isFolding()).isFalse();
 
         now += 2 * T;
         assertThat(timer.isBusy()).isFalse();
@@ -63,10 +64,9 @@ final class FoldTimerTest {
     }
 
     @Test
-    void onlyARecentDryRunOfTheSameClassExcusesAFoldThatBlocks() {
+    void onlyARecentDryRunExcusesAFoldThatBlocks() {
         fold("", 6, false);
         assertThat(fold("", 6, true)).isZero();
-        assertThat(fold(1, 6, true)).isZero();
         assertThat(fold("", 20, false)).isEqualTo(11);
 
         now += FoldTimer.REMEMBERED * 6 * T;

@@ -87,7 +87,7 @@ final class AvailabilityMutants {
                         .caughtByUnitTest(CORE + "election.TransferCoordinatorTest#"
                                 + "namedTargetIsChosenOnlyWhenItHasReplayedItsLog"),
                 Mutant.of("leads while its other groups catch up", SOURCE, "that group's commands are refused")
-                        .patch("core/model/time/CatchUps.java", "return true;", "return false;")
+                        .patch("core/model/time/CatchUps.java", "until != null && ", "false && ")
                         .caughtByUnitTest("io.murmuration.testkit.sim.shards.ReturningNodeTest"
                                 + "#leadsNoShardUntilItHasCaughtUpInAll"),
                 Mutant.of("starting node is declined", SOURCE, "a node cannot ask for the leadership after its start")

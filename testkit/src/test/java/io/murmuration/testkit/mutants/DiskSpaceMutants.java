@@ -54,10 +54,13 @@ final class DiskSpaceMutants {
                         .patch("core/log/DiskQuorum.java", "(allCount || runs.test(peer))", "true")
                         .caughtByUnitTest(VOLUME + "theGroupGrowsWhileAQuorumOfRunningVotersHasRoom"),
                 Mutant.of("disk reserve keeps a full leader", SOURCE, "the group stops with its leader")
-                        .patch("core/log/Leader.java", "disks.givesWay(now)", "false")
+                        .patch("core/election/TransferCoordinator.java", "yielding.contains(state.self)", "false")
                         .caughtByUnitTest(VOLUME + "aFullLeaderGivesWayBeforeItFailsAndLaterCatchesUp"),
                 Mutant.of("disk reserve has no back-off", SOURCE, "the leadership never settles")
-                        .patch("core/log/DiskQuorum.java", "state.disk().gaveWay();", "")
+                        .patch(
+                                "core/election/TransferCoordinator.java",
+                                " && (state.pause == 0 || now - state.pausedAt >= state.pause)",
+                                "")
                         .caughtByUnitTest(VOLUME + "leadersThatAreExhaustedInTurnGiveWayEverMoreRarely"),
                 Mutant.of("disk reserve repeats a futile refill", SOURCE, "the node is exhausted again and again")
                         .patch("actor/driver/SnapshotsDriver.java", "mayDownload(m.offer())", "true")

@@ -45,7 +45,10 @@ final class FlowMutants {
                 Mutant.of("priority returns the leadership to a stalling node", SOURCE, "the group stalls again")
                         .patch(STATE, MARK, "")
                         .patch(STATE, SLOW, "")
-                        .patch("core/election/TransferCoordinator.java", " && !state.priorityPause.lasts(now)", "")
+                        .patch(
+                                "core/election/TransferCoordinator.java",
+                                " && (state.pause == 0 || now - state.pausedAt >= state.pause)",
+                                "")
                         .withFaults(SICK_MEMBER)
                         .from(35)
                         .caughtBy(WORSE),

@@ -14,7 +14,7 @@ final class StallMutants {
     static List<Mutant> resigning() {
         return List.of(
                 Mutant.of("stalled disk not detected", "stalls", "a leader that cannot write stays leader")
-                        .patch(DETECTOR, "return disk.longerThan(STALL_TIMEOUTS * timeout, now);", "return false;")
+                        .patch(DETECTOR, "return disk.lasts(STALL_TIMEOUTS, now);", "return false;")
                         .withFaults("STALLED_DISK")
                         .caughtBy("PROMPT_RESIGNATION"),
                 Mutant.of("stalled metadata write ignored", "stalls", "an idle leader that cannot write stays leader")
@@ -24,13 +24,13 @@ final class StallMutants {
                 Mutant.of("hung fold not detected", "stalls", "a leader that cannot reply stays leader")
                         .patch(
                                 DETECTOR,
-                                "return hangs(machine, now) || fold.longerThan(STALL_TIMEOUTS * timeout, now);",
+                                "return machine.lasts(STALL_TIMEOUTS, now) || fold.lasts(STALL_TIMEOUTS, now);",
                                 "return false;")
                         .withFaults("HUNG_FOLD")
                         .caughtBy("PROMPT_RESIGNATION")
                         .from(9),
                 Mutant.of("slow fold taken for a replay", "stalls", "a healthy leader is replaced")
-                        .patch("core/election/AppliedLag.java", "state.stalls.appliedAsOf(now)", "now")
+                        .patch(TRANSFER, "state.stalls.appliedAsOf(now)", "now")
                         .caughtByUnitTest("io.murmuration.core.election.TransferCoordinatorTest"
                                 + "#slowFoldOfANewLeaderIsNotTakenForAReplay"),
                 Mutant.of("replaying leader stays", "stalls", "no caller is answered until its replay ends")
@@ -38,11 +38,11 @@ final class StallMutants {
                         .caughtByUnitTest("io.murmuration.core.election.TransferCoordinatorTest"
                                 + "#leaderThatStillReplaysItsLogTransfersToAVoterThatHasAppliedIt"),
                 Mutant.of("hung Log not detected", "stalls", "a leader that cannot accept commands stays leader")
-                        .patch(DETECTOR, "return hangs(log, now);", "return false;")
+                        .patch(DETECTOR, "return log.lasts(STALL_TIMEOUTS, now);", "return false;")
                         .withFaults("HUNG_LOG")
                         .caughtBy("PROMPT_RESIGNATION"),
                 Mutant.of("blocked replication not detected", "stalls", "a leader that cannot replicate stays leader")
-                        .patch(DETECTOR, "return majority.longerThan(GREY_TIMEOUTS * timeout, now);", "return false;")
+                        .patch(DETECTOR, "return majority.lasts(GREY_TIMEOUTS, now);", "return false;")
                         .withFaults("GREY_PATH")
                         .caughtBy("PROMPT_RESIGNATION"),
                 Mutant.of("progress ignored by stall detection", "stalls", "a slow disk makes a leader resign")
@@ -74,7 +74,7 @@ final class StallMutants {
     static List<Mutant> leading() {
         return List.of(
                 Mutant.of("priorities ignored", "priorities", "the preferred node never becomes leader")
-                        .patch(TRANSFER, "higherPriority != null && ", "false && ")
+                        .patch(TRANSFER, "higherPriority != null ? ", "false ? ")
                         .withFaults("PRIORITIES")
                         .caughtBy("LIVENESS")
                         .from(5),
@@ -110,7 +110,7 @@ final class StallMutants {
                         .patch(state, "fitness.stalled(this, why, timeout, now);", "")
                         .caughtByUnitTest(test + "aStallMakesTheNodeUnfitInItsOtherGroupsForALimitedTime"),
                 Mutant.of("mark never grows", "fitness", "a slow node is tried at a fixed rate")
-                        .patch("core/model/time/Backoff.java", "2 * span", "span")
+                        .patch("core/model/time/Fitness.java", "2 * last", "last")
                         .caughtByUnitTest(test + "eachFailedTrialDoublesTheWaitUpToALimit"),
                 Mutant.of("unfit voter counts as fit", "fitness", "two slow nodes pass the leadership to each other")
                         .patch(TRANSFER, "said.isUnfit() || ", "")
@@ -119,13 +119,19 @@ final class StallMutants {
                         .patch(state, "announcesFitness() ? HeartbeatReply.UNFIT : 0", "HeartbeatReply.UNFIT")
                         .caughtByUnitTest(test + "whileEarlierReleasesMayLeadAnUnfitNodeOnlyWithdrawsItsPriority"),
                 Mutant.of("slow folds count as progress", "fitness", "a leader that crawls stays leader")
-                        .patch(TRANSFER, "fit != null && crawls(now)", "false")
+                        .patch(TRANSFER, "fit != null && crawl != null", "false")
                         .caughtByUnitTest(test + "aLeaderGivesWayAfterThreeSlowFoldsInARow"),
+                Mutant.of("slow queries count as slow folds", "fitness", "a busy leader gives its leadership away")
+                        .patch("core/election/Election.java", "state.stalls.machineIsNotFolding(now);", "")
+                        .caughtByUnitTest(test + "slowQueriesAndWaitsForAThreadMoveNoLeadership"),
+                Mutant.of("any write counts as keeping up", "fitness", "a slow disk makes the leader refuse commands")
+                        .patch(DETECTOR, "durable < backlog.index ? backlog.index : commit", "durable")
+                        .caughtByUnitTest(test + "aLeaderWhoseDiskStaysBehindTheQuorumGivesWayToAFitVoter"),
                 Mutant.of("sick node keeps its idle groups", "fitness", "each of its shards stalls in turn")
                         .patch(TRANSFER, "fit != null && state.fitness.hasSpreadSince(electedAt, now)", "false")
                         .caughtByUnitTest(test + "aHealthyLeaderGivesWayOnlyOnceTwoOtherGroupsOfItsNodeHaveStalled"),
                 Mutant.of("priority has no back-off", "fitness", "a preferred node that stalls leads again and again")
-                        .patch(TRANSFER, " && !state.priorityPause.lasts(now)", "")
+                        .patch(TRANSFER, " && (state.pause == 0 || now - state.pausedAt >= state.pause)", "")
                         .caughtByUnitTest(test + "aPreferredVoterThatKeepsReturningTheLeadershipGetsItEverMoreRarely"),
                 Mutant.of("slow fold tolerated beside a fit voter", "fitness", "the group puts up with one slow node")
                         .patch("actor/FoldTimer.java", "irreplaceable && ", "")

@@ -6,7 +6,6 @@ import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Tells which voters could serve at once if they led. A voter that has just restarted holds the log long before it has
@@ -25,12 +24,6 @@ final class AppliedLag {
     private long next;
     private long sampledAt;
 
-    /** The end of the log at the election. This node answers no caller until it has applied that much. */
-    private final long inherited;
-
-    /** When a voter was first seen to have applied more than that. */
-    private long readySince = Deadline.NEVER;
-
     /** Since when no quorum has kept up. */
     private long laggingSince = Deadline.NEVER;
 
@@ -39,7 +32,6 @@ final class AppliedLag {
         this.required = state.stalls.applied();
         this.next = required;
         this.sampledAt = now;
-        this.inherited = state.stalls.last().index();
     }
 
     void sample(long now) {
@@ -52,8 +44,7 @@ final class AppliedLag {
 
     /** Tells this node's other groups about a voter that catches up. Call it before the contact is updated. */
     void heard(Peer from, FollowerContact follower, HeartbeatReply reply, long now) {
-        long silence = StallDetector.STALL_TIMEOUTS * state.timeout;
-        if (now - follower.heardAt >= silence) {
+        if (now - follower.heardAt >= StallDetector.STALL_TIMEOUTS * state.timeout) {
             follower.returnedAt = now;
         }
         if (follower.returnedAt == Deadline.NEVER) {
@@ -61,14 +52,9 @@ final class AppliedLag {
         }
         if (!isBehind(reply.applied()) || now - follower.returnedAt >= CATCH_UP_TIMEOUTS_MAX * state.timeout) {
             follower.returnedAt = Deadline.NEVER;
-            state.catchUps.ended(from.node(), state);
         } else if (reply.healthy() && state.members.votes(from)) {
-            state.catchUps.continues(from.node(), state, Deadline.after(now, silence));
+            state.catchUps.continues(from.node(), now + state.timeout);
         }
-    }
-
-    boolean catchesUpElsewhere(Peer voter, long now) {
-        return state.catchUps.inAnotherGroup(voter.node(), state, now);
     }
 
     boolean isBehind(long applied) {
@@ -96,23 +82,5 @@ final class AppliedLag {
         }
         laggingSince = laggingSince == Deadline.NEVER ? now : laggingSince;
         return now - laggingSince >= StallDetector.STALL_TIMEOUTS * state.timeout;
-    }
-
-    /**
-     * A voter that could have served for as long as a stall takes, while this leader still applies the entries from
-     * before its election. Votes compare only logs, so such a node can win, and its progress hides it from
-     * {@link StallDetector}.
-     */
-    Optional<Peer> readySooner(Collection<VoterStatus> heard, long now) {
-        if (state.stalls.applied() >= inherited) {
-            return Optional.empty();
-        }
-        Optional<Peer> ready = SuccessorRule.appliedMore(inherited, heard);
-        if (ready.isPresent() && readySince == Deadline.NEVER) {
-            readySince = now;
-        }
-        long behindAt = state.stalls.appliedAsOf(now);
-        return ready.filter(
-                voter -> behindAt - readySince >= StallDetector.STALL_TIMEOUTS * (state.timeout + state.allowance));
     }
 }

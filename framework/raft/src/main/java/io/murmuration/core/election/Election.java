@@ -221,6 +221,16 @@ public final class Election {
         state.stalls.machineWorked(stepped, toleratesFold, now);
     }
 
+    /** The Machine is not in a fold, so the time up to now does not count as a slow one. */
+    public void machineIsNotFolding(long now) {
+        state.stalls.machineIsNotFolding(now);
+    }
+
+    /** Takes the index up to which the log is on this node's disk. Called before {@code logPulse}. */
+    public void logIsDurable(long index) {
+        state.stalls.durableIs(index);
+    }
+
     /** Sets the source of a sentence that names the Machine's current fold, or is empty. */
     public void nameFoldsBy(Supplier<String> sentence) {
         state.stalls.nameFoldsBy(sentence);

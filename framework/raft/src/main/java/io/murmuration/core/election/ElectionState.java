@@ -6,7 +6,6 @@ import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.time.Backoff;
 import io.murmuration.core.model.time.CatchUps;
 import io.murmuration.core.model.time.Fitness;
 import io.murmuration.core.model.time.LostTime;
@@ -20,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * effects of the message being handled. Not thread-safe.
  */
 final class ElectionState {
-    private static final int PRIORITY_DOUBLINGS_MAX = 6;
-
     final Peer self;
     final ElectionSettings settings;
     /** T in nanoseconds. */
@@ -31,8 +28,10 @@ final class ElectionState {
     final PendingFences fences = new PendingFences();
     final ElectionTimer timer;
     final StallDetector stalls;
-    /** Starts with each transfer by priority. Outlasts the term, because the target may lose, or give way again. */
-    final Backoff priorityPause = new Backoff(PRIORITY_DOUBLINGS_MAX);
+    /** The pause after a transfer for a priority or a full disk. Outlasts the term, as the leadership may return. */
+    long pause;
+
+    long pausedAt;
     /** The commit index at which this node last gave way to a {@link SuccessorRule#bridge}. Outlasts the term. */
     long bridgedAt = -1;
 
@@ -107,7 +106,7 @@ final class ElectionState {
         }
         return prioritySuspended
                 ? "it is drained"
-                : allowance > 2 * timeout ? "it is starved of CPU" : "its last fold or query was slow";
+                : allowance > 2 * timeout ? "it is starved of CPU" : "its last fold was slow";
     }
 
     void markUnfit(String why, long now) {

@@ -1,8 +1,10 @@
 package io.murmuration.core.election;
 
 import io.murmuration.core.model.EntryId;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects stalls of this replica's Log, disk and Machine, and keeps their latest answers to health probes. The results
@@ -10,8 +12,8 @@ import java.util.function.Supplier;
  *
  * <p>A stall is a probe that stays unanswered for {@link #STALL_TIMEOUTS} T, or work that waits that long without
  * progress. Any progress counts, however slow: a disk that takes 3 T per write is not stalled, nor is an actor that
- * works through a long mailbox. A Machine whose steps each take more than T is reported as crawling instead. Time in
- * which this node neither led nor heard a leader, or was paused, is not counted.
+ * works through a long mailbox. A Machine whose folds each take more than T, or a disk that stays a stall behind the
+ * quorum, crawls instead. Time in which this node neither led nor heard a leader, or was paused, is not counted.
  *
  * <p>A component is probed again only after it has answered, so that a hung actor's mailbox does not fill up, and at
  * most every T/20, so that read rounds add no load.
@@ -32,10 +34,12 @@ final class StallDetector {
     private final Probe log = new Probe();
     private final Probe machine = new Probe();
     private final Waiting disk = new Waiting();
+    private final Waiting backlog = new Waiting();
     private final Waiting fold = new Waiting();
     private final Waiting majority = new Waiting();
     private EntryId last = EntryId.NONE;
     private long commit;
+    private long durable = Long.MAX_VALUE;
     private long pieces;
     private long applied;
     private long appliedReportedAt;
@@ -45,29 +49,26 @@ final class StallDetector {
 
     /** What a starved node adds to the time that makes a stall. */
     private long extension;
-    /** When the Machine was last probed, or ended a step. */
+    /** When the Machine was last probed, ended a step, or was seen outside a fold. */
     private long steppedAt;
     /** How many of its steps in a row have taken more than T, and until when the next one continues that series. */
     private int slowSteps;
 
     private long slowUntil;
 
-    private static final class Probe {
+    /** Waits while it is unanswered, since it was sent or the actor was last seen to work. */
+    private final class Probe extends Waiting {
         boolean ever;
-        boolean unanswered;
         boolean answered;
         long at;
-
-        /** When it was sent, or the actor was last seen to work. */
-        long since;
     }
 
     /** Tracks an index that must advance while work is waiting. */
-    private final class Waiting {
-        private boolean waits;
-        private long index;
-        private long since;
-        private long answers;
+    private class Waiting {
+        boolean waits;
+        long index;
+        long since;
+        long answers;
 
         void at(long now, long reached, boolean more) {
             if (!waits || reached != index) {
@@ -87,8 +88,9 @@ final class StallDetector {
             return waits ? now - since : 0;
         }
 
-        boolean longerThan(long span, long now) {
-            return waits && now - since >= span + extension;
+        boolean lasts(int timeouts, long now) {
+            discountGap(now);
+            return waits && now - since >= timeouts * timeout + extension;
         }
     }
 
@@ -101,12 +103,10 @@ final class StallDetector {
     }
 
     boolean asksLog(long now) {
-        discountGap(now);
         return asks(log, now);
     }
 
     boolean asksMachine(long now) {
-        discountGap(now);
         boolean asks = asks(machine, now);
         steppedAt = asks ? now : steppedAt;
         return asks;
@@ -117,15 +117,21 @@ final class StallDetector {
         pieces = count;
     }
 
+    void durableIs(long index) {
+        durable = index;
+    }
+
     void logAnswered(EntryId end, long committed, boolean writing, long written, long now) {
         discountGap(now);
-        log.unanswered = false;
+        log.waits = false;
         log.answered = true;
         disk.answers++;
+        backlog.answers++;
         majority.answers++;
         last = end;
         commit = committed;
         disk.at(now, written, writing);
+        backlog.at(now, durable < backlog.index ? backlog.index : commit, durable < commit);
         fold.at(now, applied, commit > applied);
         majority.at(now, commit + pieces, end.index() > commit);
     }
@@ -133,7 +139,7 @@ final class StallDetector {
     void machineAnswered(long index, long now) {
         discountGap(now);
         machineStepped(now);
-        machine.unanswered = false;
+        machine.waits = false;
         machine.answered = true;
         fold.answers++;
         applied = index;
@@ -146,6 +152,7 @@ final class StallDetector {
         if (isLate(log, now)) {
             log.since = checkedAt;
             disk.excuse();
+            backlog.excuse();
             majority.excuse();
         }
     }
@@ -163,8 +170,13 @@ final class StallDetector {
         }
     }
 
+    /** A query, or a wait for a thread, would take as long on any other node that had this one's load. */
+    void machineIsNotFolding(long now) {
+        steppedAt = now;
+    }
+
     private void machineStepped(long at) {
-        long took = machine.unanswered ? at - steppedAt : 0;
+        long took = machine.waits ? at - steppedAt : 0;
         steppedAt = at;
         if (took >= timeout + extension) {
             slowSteps = machineIsSlow(at - took) ? Math.min(CRAWLING_STEPS, slowSteps + 1) : 1;
@@ -177,9 +189,13 @@ final class StallDetector {
         return slowSteps > 0 && now - slowUntil < 0;
     }
 
-    /** Whether the Machine makes progress, but spends most of its time in steps that take more than T. */
-    boolean machineCrawls(long now) {
-        return slowSteps == CRAWLING_STEPS && machineIsSlow(now);
+    /** A clause that names what makes progress, but so slowly that another leader would do better; else null. */
+    @Nullable
+    String crawl(long now) {
+        if (slowSteps == CRAWLING_STEPS && machineIsSlow(now)) {
+            return "its folds were slow";
+        }
+        return backlog.lasts(STALL_TIMEOUTS, now) ? "its disk fell behind the quorum" : null;
     }
 
     void nameFoldsBy(Supplier<String> sentence) {
@@ -219,35 +235,26 @@ final class StallDetector {
     }
 
     boolean logHangs(long now) {
-        discountGap(now);
-        return hangs(log, now);
+        return log.lasts(STALL_TIMEOUTS, now);
     }
 
     boolean diskHangs(long now) {
-        discountGap(now);
-        return disk.longerThan(STALL_TIMEOUTS * timeout, now);
+        return disk.lasts(STALL_TIMEOUTS, now);
     }
 
     boolean machineHangs(long now) {
-        discountGap(now);
-        return hangs(machine, now) || fold.longerThan(STALL_TIMEOUTS * timeout, now);
+        return machine.lasts(STALL_TIMEOUTS, now) || fold.lasts(STALL_TIMEOUTS, now);
     }
 
     /** Whether entries have waited too long without a commit. Meaningful only on a leader. */
     boolean nothingCommits(long now) {
-        discountGap(now);
-        return majority.longerThan(GREY_TIMEOUTS * timeout, now);
+        return majority.lasts(GREY_TIMEOUTS, now);
     }
 
     /** How long each component has kept work waiting. Has no side effects. */
     Health health(long now) {
         long at = ever && now - checkedAt > timeout ? checkedAt : now;
-        return new Health(
-                log.unanswered ? at - log.since : 0,
-                disk.span(at),
-                machine.unanswered ? at - machine.since : 0,
-                fold.span(at),
-                majority.span(at));
+        return new Health(log.span(at), disk.span(at), machine.span(at), fold.span(at), majority.span(at));
     }
 
     /** Whether Log, disk and Machine are all free of stalls. */
@@ -272,7 +279,7 @@ final class StallDetector {
     }
 
     private void mayBeAskedAgain(Probe probe, long now) {
-        if (!probe.unanswered && now - probe.at >= timeout / 20) {
+        if (!probe.waits && now - probe.at >= timeout / 20) {
             probe.ever = false;
         }
     }
@@ -282,22 +289,19 @@ final class StallDetector {
     }
 
     private boolean isLate(Probe probe, long now) {
-        return probe.unanswered && now - probe.at >= timeout / 2;
+        return probe.waits && now - probe.at >= timeout / 2;
     }
 
     private boolean asks(Probe probe, long now) {
-        if (probe.unanswered || (probe.ever && now - probe.at < timeout / 20)) {
+        discountGap(now);
+        if (probe.waits || (probe.ever && now - probe.at < timeout / 20)) {
             return false;
         }
         probe.ever = true;
-        probe.unanswered = true;
+        probe.waits = true;
         probe.at = now;
         probe.since = now;
         return true;
-    }
-
-    private boolean hangs(Probe probe, long now) {
-        return probe.unanswered && now - probe.since >= STALL_TIMEOUTS * timeout + extension;
     }
 
     /** Discounts a gap of more than T since the last call: no heartbeat arrived, or the process was paused. */
@@ -305,13 +309,9 @@ final class StallDetector {
         long gap = now - checkedAt;
         if (ever && gap > timeout) {
             log.at += gap;
-            log.since += gap;
             machine.at += gap;
-            machine.since += gap;
             steppedAt += gap;
-            disk.since += gap;
-            fold.since += gap;
-            majority.since += gap;
+            List.of(log, machine, disk, backlog, fold, majority).forEach(each -> each.since += gap);
         }
         ever = true;
         checkedAt = now;

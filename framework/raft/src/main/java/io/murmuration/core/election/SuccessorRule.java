@@ -1,13 +1,15 @@
 package io.murmuration.core.election;
 
+import static java.util.Comparator.comparingLong;
+
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -23,7 +25,11 @@ final class SuccessorRule {
 
     /** The best voter that qualifies, and among equals the one with the most up-to-date log. */
     static Optional<Peer> best(Collection<VoterStatus> heard, Predicate<VoterStatus> qualifies) {
-        return best(heard, qualifies, (one, other) -> one.last().atLeastAsUpToDateAs(other.last()));
+        return best(
+                heard,
+                qualifies,
+                comparingLong((VoterStatus status) -> status.last().term())
+                        .thenComparingLong(status -> status.last().index()));
     }
 
     /** The best voter that can win without this node's vote. */
@@ -59,7 +65,7 @@ final class SuccessorRule {
         return best(
                 heard,
                 status -> status.said().applied() > applied,
-                (one, other) -> one.said().applied() >= other.said().applied());
+                comparingLong(status -> status.said().applied()));
     }
 
     /** The fit voter with the highest priority above this one. */
@@ -67,7 +73,7 @@ final class SuccessorRule {
         return best(
                 heard,
                 status -> status.isFit() && status.said().priority() > priority,
-                (one, other) -> one.said().priority() >= other.said().priority());
+                comparingLong(status -> status.said().priority()));
     }
 
     private static boolean wins(Members members, EntryId last, Collection<VoterStatus> heard) {
@@ -78,15 +84,10 @@ final class SuccessorRule {
     }
 
     private static Optional<Peer> best(
-            Collection<VoterStatus> heard,
-            Predicate<VoterStatus> qualifies,
-            BiPredicate<VoterStatus, VoterStatus> winsTie) {
+            Collection<VoterStatus> heard, Predicate<VoterStatus> qualifies, Comparator<VoterStatus> ties) {
         return heard.stream()
                 .filter(status -> status.canLead() && qualifies.test(status))
-                .reduce((one, other) -> {
-                    int order = one.standing().compareTo(other.standing());
-                    return order < 0 || (order == 0 && winsTie.test(one, other)) ? one : other;
-                })
+                .min(Comparator.comparing(VoterStatus::standing).thenComparing(ties.reversed()))
                 .map(VoterStatus::peer);
     }
 }

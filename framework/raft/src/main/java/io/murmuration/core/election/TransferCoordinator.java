@@ -5,6 +5,7 @@ import io.murmuration.core.model.ElectionRpc.CampaignNow;
 import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.Fitness;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,8 @@ final class TransferCoordinator {
     /** For how many election timeouts a voter with a higher priority must have been fit without interruption. */
     private static final int STEADY_TIMEOUTS = 2;
 
+    private static final int PAUSE_DOUBLINGS_MAX = 6;
+
     private final ElectionState state;
     private final LongFunction<Collection<VoterStatus>> voters;
     private final Lease lease;
@@ -41,9 +44,11 @@ final class TransferCoordinator {
     private HandOverStep.@Nullable Wanted early;
 
     private final long electedAt;
+    /** The end of the log at the election. This node answers no caller until it has applied that much. */
+    private final long inherited;
+
     private List<Peer> replaying = List.of();
     private List<Peer> yielding = List.of();
-    private List<String> unfit = List.of();
     private boolean lagging;
     /** The fit voter with the highest priority above this node's, and since when it has been that. */
     private @Nullable Peer preferred;
@@ -74,6 +79,7 @@ final class TransferCoordinator {
         this.checkAt = now;
         this.electedAt = now;
         this.retryAt = now;
+        this.inherited = state.stalls.last().index();
     }
 
     /** Starts, repeats or abandons a transfer as needed. Does so at most every T/20, since rounds can be frequent. */
@@ -122,20 +128,11 @@ final class TransferCoordinator {
         }
     }
 
-    /** Tells Log when the quorum begins or ceases to lag behind, and when the unfit voters have changed. */
+    /** Tells Log when the quorum begins or ceases to lag behind. */
     void checkVoters(long now) {
-        Collection<VoterStatus> heard = voters.apply(now);
-        if (lag.quorumLags(heard, now) != lagging) {
+        if (lag.quorumLags(voters.apply(now), now) != lagging) {
             lagging = !lagging;
             answer(new HandOverStep.Lagging(lagging));
-        }
-        List<String> current = heard.stream()
-                .filter(voter -> voter.said().isUnfit())
-                .map(voter -> voter.peer().node())
-                .toList();
-        if (!current.equals(unfit)) {
-            unfit = current;
-            answer(new HandOverStep.Unfit(current));
         }
     }
 
@@ -148,7 +145,7 @@ final class TransferCoordinator {
         } else if (said.isUnfit() || yielding.contains(voter)) {
             return Standing.UNFIT;
         }
-        return lag.catchesUpElsewhere(voter, now) ? Standing.CATCHING_UP_ELSEWHERE : Standing.FIT;
+        return state.catchUps.includes(voter.node(), now) ? Standing.CATCHING_UP_ELSEWHERE : Standing.FIT;
     }
 
     /** Whether another voter is known to be fit. */
@@ -158,7 +155,11 @@ final class TransferCoordinator {
 
     /** Whether no transfer is in progress or pending. */
     boolean isIdle(long now) {
-        return successor == null && early == null && !leaving && !state.fitness.hasSpreadSince(electedAt, now);
+        return successor == null
+                && early == null
+                && !leaving
+                && !state.fitness.hasSpreadSince(electedAt, now)
+                && withMoreSpace(now) == null;
     }
 
     /** Handles Log's step in a transfer. */
@@ -191,12 +192,14 @@ final class TransferCoordinator {
             return;
         }
         Collection<VoterStatus> heard = voters.apply(now);
-        List<VoterStatus> named =
-                heard.stream().filter(status -> status.peer().node().equals(to)).toList();
-        Optional<Peer> chosen = to == null
+        List<VoterStatus> named = heard.stream()
+                .filter(status -> request.among().contains(status.peer().node()))
+                .toList();
+        Optional<Peer> chosen = request.among().isEmpty()
                 ? SuccessorRule.best(heard, any -> true)
                 : SuccessorRule.best(named, voter -> isCaughtUp(voter, now));
         if (state.prioritySuspended
+                && to != null
                 && named.stream().anyMatch(voter -> voter.said().isUnfit())
                 && hasFitVoter(now)) {
             // A drain names the voters in turn.
@@ -213,7 +216,8 @@ final class TransferCoordinator {
 
     /** A request that names an unfit voter is obeyed, because its sender may know that the cause has ended. */
     private boolean isCaughtUp(VoterStatus voter, long now) {
-        return voter.standing() != Standing.BEHIND && !lag.catchesUpElsewhere(voter.peer(), now);
+        return voter.standing() != Standing.BEHIND
+                && !state.catchUps.includes(voter.peer().node(), now);
     }
 
     private HandOverStep refusal(@Nullable String to, List<VoterStatus> named) {
@@ -226,18 +230,17 @@ final class TransferCoordinator {
                     to + " does not answer heartbeats, so it cannot lead. Check that it is running, or choose another"
                             + " voter.",
                     true);
-        } else if (named.get(0).canLead() && named.get(0).standing() != Standing.BEHIND) {
-            return new HandOverStep.NotYet(
-                    to + " is catching up in other groups. The transfer starts when it has caught up.", false);
-        } else if (named.get(0).canLead()) {
-            return new HandOverStep.NotYet(
-                    to + " has applied the log only up to index "
-                            + named.get(0).said().applied() + ". The transfer starts when it has caught up.",
-                    false);
         }
-        return new HandOverStep.Nobody(
-                to + " reports that it is shutting down, or that its disk, Log or fold is stalled, so it should not"
-                        + " lead. Check that node, or choose another voter.");
+        VoterStatus voter = named.get(0);
+        if (!voter.canLead()) {
+            return new HandOverStep.Nobody(
+                    to + " reports that it is shutting down, or that its disk, Log or fold is stalled, so it should not"
+                            + " lead. Check that node, or choose another voter.");
+        }
+        String lags = voter.standing() == Standing.BEHIND
+                ? " has applied the log only up to index " + voter.said().applied()
+                : " is catching up in other groups";
+        return new HandOverStep.NotYet(to + lags + ". The transfer starts when it has caught up.", false);
     }
 
     private void leave(Collection<VoterStatus> heard, long now) {
@@ -263,8 +266,10 @@ final class TransferCoordinator {
                     + " ms although a majority answers heartbeats. Check the followers' disks and the connections"
                     + " that carry the log. " + whoTakesOver(winner));
         } else {
-            reportStuck((log ? "This node's Log has not answered for " : "This node's disk has finished no write for ")
-                    + millis(StallDetector.STALL_TIMEOUTS) + " ms. Check this node's disk. " + whoTakesOver(winner));
+            reportStuck(
+                    (log ? "This node's Log has not answered for " : "This node's disk has finished no write for ")
+                            + millis(StallDetector.STALL_TIMEOUTS) + " ms. Check this node's disk.",
+                    winner);
         }
         if (winner == null) {
             return false;
@@ -286,51 +291,68 @@ final class TransferCoordinator {
         return bridge.get();
     }
 
-    /** Starts a regular transfer if this node is a bad leader, or a voter has a higher priority. */
+    /** Starts a regular transfer if this node is a bad leader, or a voter has more space or a higher priority. */
     private void transferAfterCatchUp(Collection<VoterStatus> heard, long now) {
-        Peer ready = lag.readySooner(heard, now).orElse(null);
         Peer higherPriority = steadilyPreferred(heard, now);
         if (now - retryAt < 0) {
             return;
         }
         Peer fit = SuccessorRule.best(heard, VoterStatus::isFit).orElse(null);
+        Peer ready = replays(now) ? SuccessorRule.appliedMore(inherited, heard).orElse(null) : null;
+        // While voters cannot announce that they are unfit, a node that is unfit stays, or slow ones would rotate.
+        String crawl = state.announcesFitness() || state.fitness.isFit(now) ? state.stalls.crawl(now) : null;
+        Peer better = higherPriority != null ? higherPriority : withMoreSpace(now);
         if (state.stalls.machineHangs(now)) {
-            foldStalled(heard, now);
+            String fold = state.stalls.currentFold();
+            Peer ahead =
+                    SuccessorRule.appliedMore(state.stalls.applied(), heard).orElse(null);
+            reportStuck(
+                    "This node has applied no command for " + millis(StallDetector.STALL_TIMEOUTS) + " ms. "
+                            + (fold.isEmpty()
+                                    ? "Check whether its fold or a query hangs, or its entities wait for memory."
+                                    : fold),
+                    ahead);
+            if (ahead != null) {
+                state.markUnfit("a fold or query stalled", now);
+                giveWay(ahead, now);
+            }
         } else if (ready != null) {
-            reportStuck("This node is still applying the log from before its election. " + whoTakesOver(ready));
+            reportStuck("This node is still applying the log from before its election.", ready);
             giveWay(ready, now);
-        } else if (fit != null && crawls(now)) {
-            reportStuck("Several folds or queries in a row have each taken more than " + millis(1)
-                    + " ms on this node. Check what they wait for. " + whoTakesOver(fit));
-            state.markUnfit("its folds or queries were slow", now);
+        } else if (fit != null && crawl != null) {
+            reportStuck(
+                    "This node is a slow leader, because " + crawl + ". Check its disk, and what its folds wait for.",
+                    fit);
+            state.markUnfit(crawl, now);
             giveWay(fit, now);
         } else if (fit != null && state.fitness.hasSpreadSince(electedAt, now)) {
             giveWay(fit, now);
-        } else if (higherPriority != null && !state.priorityPause.lasts(now)) {
-            state.priorityPause.begin(RETRY_TIMEOUTS * state.timeout, now);
-            choose(higherPriority, now);
+        } else if (better != null && (state.pause == 0 || now - state.pausedAt >= state.pause)) {
+            state.pause = Fitness.nextPause(
+                    RETRY_TIMEOUTS * state.timeout,
+                    PAUSE_DOUBLINGS_MAX,
+                    state.pause,
+                    now - state.pausedAt - state.pause);
+            state.pausedAt = now;
+            choose(better, now);
         } else if (state.stalls.healthy(now)) {
             stuckReported = false;
         }
     }
 
-    private void foldStalled(Collection<VoterStatus> heard, long now) {
-        Peer ahead = SuccessorRule.appliedMore(state.stalls.applied(), heard).orElse(null);
-        String fold = state.stalls.currentFold();
-        reportStuck("This node has applied no command for " + millis(StallDetector.STALL_TIMEOUTS) + " ms. "
-                + (fold.isEmpty() ? "Check whether its fold or a query hangs, or its entities wait for memory." : fold)
-                + " " + whoTakesOver(ahead));
-        if (ahead != null) {
-            state.markUnfit("a fold or query stalled", now);
-            giveWay(ahead, now);
-        }
+    /** Votes compare only logs, so a node can win before it has applied its log. Its progress hides that stall. */
+    private boolean replays(long now) {
+        return state.stalls.applied() < inherited
+                && state.stalls.appliedAsOf(now) - electedAt
+                        >= StallDetector.STALL_TIMEOUTS * (state.timeout + state.allowance);
     }
 
-    /**
-     * While voters cannot announce that they are unfit, a node that is unfit itself stays, or slow ones would rotate.
-     */
-    private boolean crawls(long now) {
-        return state.stalls.machineCrawls(now) && (state.announcesFitness() || state.fitness.isFit(now));
+    /** The successor of a leader whose disk is exhausted. The voters have T to announce that theirs are too. */
+    private @Nullable Peer withMoreSpace(long now) {
+        return yielding.contains(state.self) && now - electedAt >= state.timeout
+                ? SuccessorRule.best(voters.apply(now), voter -> !yielding.contains(voter.peer()))
+                        .orElse(null)
+                : null;
     }
 
     private @Nullable Peer steadilyPreferred(Collection<VoterStatus> heard, long now) {
@@ -354,10 +376,10 @@ final class TransferCoordinator {
     }
 
     /** Warns once per stall, whether or not a transfer follows. */
-    private void reportStuck(String what) {
+    private void reportStuck(String what, @Nullable Peer to) {
         if (!stuckReported) {
             stuckReported = true;
-            state.warn(what);
+            state.warn(what + " " + whoTakesOver(to));
         }
     }
 

@@ -11,12 +11,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class DiskPressure {
 
-    private static final int TENURE_TIMEOUTS_MAX = 1024;
-
     private final LogState state;
     private DiskLevel level = DiskLevel.AMPLE;
     private boolean exempt;
-    private int tenureTimeouts = 1;
     private long snapshotAt = Deadline.NEVER;
     private long countedFrom;
     private @Nullable EntryId countedTo;
@@ -35,18 +32,6 @@ final class DiskPressure {
         return exempt;
     }
 
-    /**
-     * How long to lead before giving way. It doubles with each term of one shortage, because a rollout, a priority or
-     * an equally full successor may return the leadership.
-     */
-    long tenureNanos() {
-        return tenureTimeouts * state.settings().timeoutNanos();
-    }
-
-    void gaveWay() {
-        tenureTimeouts = Math.min(TENURE_TIMEOUTS_MAX, 2 * tenureTimeouts);
-    }
-
     /** The size of the entries after an index. Counting them walks the log, which most messages leave unchanged. */
     long bytesAfter(long index, EntryId last) {
         if (index != countedFrom || !last.equals(countedTo)) {
@@ -62,7 +47,6 @@ final class DiskPressure {
         boolean changed = next != level;
         level = next;
         exempt = small;
-        tenureTimeouts = level.reaches(DiskLevel.FULL) ? tenureTimeouts : 1;
         if (!level.reaches(DiskLevel.FULL) || state.applied() <= state.prefix().index()) {
             snapshotAt = Deadline.NEVER;
         } else if (snapshotAt == Deadline.NEVER || Deadline.due(snapshotAt, now)) {

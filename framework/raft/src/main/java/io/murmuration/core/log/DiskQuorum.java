@@ -5,7 +5,6 @@ import io.murmuration.core.model.DiskShortage;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
-import io.murmuration.core.model.time.Deadline;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,16 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class DiskQuorum {
 
-    private static final int TRANSFER_TIMEOUTS = 10;
-
     private final LogState state;
     private final Replication replication;
     private final long electedAt;
 
     /** The other members whose disks are full. */
     private final Map<Peer, DiskLevel> full = new TreeMap<>();
-
-    private long retryAt = Deadline.NEVER;
 
     DiskQuorum(LogState state, Replication replication, long now) {
         this.state = state;
@@ -71,20 +66,6 @@ final class DiskQuorum {
                 .filter(peer -> state.members().votes(peer) && levelOf(peer).reaches(level))
                 .distinct()
                 .toList();
-    }
-
-    /** Whether to start a leadership transfer now. A leader whose snapshots fail would soon refuse every command. */
-    boolean givesWay(long now) {
-        boolean first = retryAt == Deadline.NEVER;
-        boolean due = first ? now - electedAt >= state.disk().tenureNanos() : Deadline.due(retryAt, now);
-        if (state.disk().level() != DiskLevel.EXHAUSTED || !due || !hasQuorumBelow(DiskLevel.EXHAUSTED, now)) {
-            return false;
-        }
-        if (first) {
-            state.disk().gaveWay();
-        }
-        retryAt = Deadline.after(now, TRANSFER_TIMEOUTS * state.settings().timeoutNanos());
-        return true;
     }
 
     /** Whether a node would give the leadership away again. */

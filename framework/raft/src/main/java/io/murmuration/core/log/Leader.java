@@ -79,6 +79,8 @@ final class Leader {
     private final BatchGate gate;
     private final DeadlineCheck deadlines;
     /** A reading of both clocks, from which configuration entries get their timestamps. */
+    private List<Peer> yielding = List.of();
+
     private Moment clocks;
     /** When the next snapshot may be requested. */
     private long askAt;
@@ -124,7 +126,7 @@ final class Leader {
                 replication,
                 deduplicator,
                 this::appendMembers,
-                transfer::toBest,
+                now -> transfer.toBest(List.of(), now),
                 activation::versionOf,
                 promotion,
                 new EntryId(noOp, term),
@@ -404,7 +406,20 @@ final class Leader {
         } else if (step instanceof HandOverStep.Lagging lagging) {
             gate.lagging(lagging.any(), now);
         } else {
+            if (step instanceof HandOverStep.Chosen chosen) {
+                rollout.chosen(chosen.to());
+            }
             transfer.step(step, now);
+        }
+    }
+
+    /** Tells Election when the voters that should not lead, for their disk or their release, have changed. */
+    void reportYielding() {
+        List<Peer> current = new ArrayList<>(rollout.yielding());
+        current.addAll(disks.votersAt(DiskLevel.EXHAUSTED));
+        if (!current.equals(yielding)) {
+            yielding = List.copyOf(current);
+            state.emit(new Effect.HandOver(term, new HandOverStep.Yielding(yielding)));
         }
     }
 
@@ -470,7 +485,7 @@ final class Leader {
             activation.announced(from, new Support(announcement.featureLevel(), announcement.machineVersion()), now);
             settings.announced(from, announcement.settings());
             disks.announced(from, announcement.disk());
-            rollout.avoid(disks.votersAt(DiskLevel.EXHAUSTED));
+            reportYielding();
         } else if (message instanceof LogRpc.ReleaseChecked checked) {
             promotion.checked(from, checked);
             coordinator.step(now);
@@ -624,6 +639,7 @@ final class Leader {
             gate.committed(commit, now);
             if (before < noOp) {
                 state.startup().level(commit);
+                reportYielding();
                 reads.forEach(this::confirm);
                 reads.forEach(read -> replication.expediteCommitNotifications(read.client(), now));
                 reads.clear();
@@ -634,9 +650,6 @@ final class Leader {
         coordinator.step(now);
         activation.step(now);
         transfer.advanced(now);
-        if (disks.givesWay(now)) {
-            transfer.toBest(now);
-        }
         if (state.commit() > before && state.members().deleted()) {
             replication.tellAll(now);
             state.reportIfDeleted();

@@ -8,7 +8,6 @@ import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.core.model.admin.AdminResponse;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +33,6 @@ final class LeadershipTransfer {
     private final AdminRequestDeduplicator deduplicator;
     private final long term;
     private final List<Waiter> waiters = new ArrayList<>();
-    private List<String> unfit = List.of();
     private Phase phase = Phase.IDLE;
     private @Nullable String wanted;
     private @Nullable Peer target;
@@ -76,7 +74,7 @@ final class LeadershipTransfer {
             rule(waiter, new AdminResponse.Declined(noVoter(to)));
         } else {
             waiters.add(waiter);
-            ask(to, now);
+            ask(new HandOverStep.Wanted(to), now);
             rule(waiter, new AdminResponse.InProgress("The leader is choosing a successor."));
         }
     }
@@ -86,17 +84,10 @@ final class LeadershipTransfer {
         return phase == Phase.IDLE && voter(state.self().node()) != null;
     }
 
-    /** Starts a transfer to the best-suited voter, without an admin request. */
-    void toBest(long now) {
+    /** Starts a transfer to the best of these voters, or of all if none is named, without an admin request. */
+    void toBest(List<String> among, long now) {
         if (phase == Phase.IDLE) {
-            ask(null, now);
-        }
-    }
-
-    /** Starts a transfer to a voter, without an admin request. */
-    void toVoter(String node, long now) {
-        if (phase == Phase.IDLE) {
-            ask(node, now);
+            ask(new HandOverStep.Wanted(among), now);
         }
     }
 
@@ -104,8 +95,6 @@ final class LeadershipTransfer {
     void step(HandOverStep step, long now) {
         if (step instanceof HandOverStep.Chosen chosen) {
             chosen(chosen.to(), now);
-        } else if (step instanceof HandOverStep.Unfit known) {
-            unfit = known.voters();
         } else if (step instanceof HandOverStep.Nobody nobody && phase == Phase.ASKING) {
             end(new AdminResponse.Declined(nobody.why()), false);
         } else if (step instanceof HandOverStep.NotYet later && phase == Phase.ASKING) {
@@ -114,11 +103,6 @@ final class LeadershipTransfer {
                     || waiters.stream().anyMatch(each -> each.node().equals(wanted));
             end(waits ? new AdminResponse.InProgress(later.why()) : new AdminResponse.Declined(later.why()), false);
         }
-    }
-
-    /** Sorts voters so that those that are unfit to lead come last. */
-    List<String> fitFirst(List<String> voters) {
-        return voters.stream().sorted(Comparator.comparing(unfit::contains)).toList();
     }
 
     /** Whether proposals wait in the queue. */
@@ -234,11 +218,11 @@ final class LeadershipTransfer {
         return to == null ? "no node" : to.node();
     }
 
-    private void ask(@Nullable String to, long now) {
+    private void ask(HandOverStep.Wanted request, long now) {
         phase = Phase.ASKING;
-        wanted = to;
+        wanted = request.to();
         until = now + state.settings().timeoutNanos();
-        state.emit(new Effect.HandOver(term, new HandOverStep.Wanted(to)));
+        state.emit(new Effect.HandOver(term, request));
     }
 
     private void chosen(Peer to, long now) {
@@ -251,16 +235,11 @@ final class LeadershipTransfer {
                     new AdminResponse.Declined(
                             to.node() + " is not receiving the log, so it cannot become leader. Choose another node."),
                     true);
-        } else if (progress.state() != Progress.State.REPLICATING) {
+        } else if (progress.state() != Progress.State.REPLICATING || behind(progress) > BEHIND_BYTES_MAX) {
             // Keep no state: the client repeats the request, and by then the target may be close enough.
             end(
                     new AdminResponse.InProgress(to.node() + " lacks the entries after index " + progress.match()
-                            + " and is" + " catching up. The transfer starts when it is near the end of the log."),
-                    true);
-        } else if (behind(progress) > BEHIND_BYTES_MAX) {
-            end(
-                    new AdminResponse.InProgress(to.node() + " is "
-                            + (state.tail().lastIndex() - progress.match())
+                            + ", and is " + (state.tail().lastIndex() - progress.match())
                             + " entries behind. The transfer starts when it is near the end of the log."),
                     true);
         } else {

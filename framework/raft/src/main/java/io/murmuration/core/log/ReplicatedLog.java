@@ -402,8 +402,12 @@ public final class ReplicatedLog {
      * @param snapshotNanos roughly how long the snapshots of all groups on the node take
      */
     public List<Effect> diskIs(DiskLevel level, boolean exempt, long snapshotNanos, long now) {
-        if (state.disk().update(level, exempt, snapshotNanos, now) && leader == null) {
-            follower.diskChanged(now);
+        if (state.disk().update(level, exempt, snapshotNanos, now)) {
+            if (leader == null) {
+                follower.diskChanged(now);
+            } else {
+                leader.reportYielding();
+            }
         }
         return state.takeEffects();
     }

@@ -1,6 +1,5 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -13,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,11 +38,10 @@ final class Rollout {
     private final Map<Peer, Release> releases = new TreeMap<>();
 
     private List<Peer> yielding = List.of();
-    private List<Peer> avoided = List.of();
+    private List<String> successors = List.of();
     private long heldSince = Deadline.NEVER;
     private long retryAt = Deadline.NEVER;
     private long askAt;
-    private int attempts;
 
     private record Release(String id, String yieldsTo, Set<String> names) {}
 
@@ -71,29 +68,15 @@ final class Rollout {
         if (!next.equals(releases.put(from, next))) {
             heldSince = Deadline.NEVER;
         }
-        List<Peer> current = releases.entrySet().stream()
+        yielding = releases.entrySet().stream()
                 .filter(each -> each.getValue().yieldsTo().equals(own))
                 .map(Map.Entry::getKey)
                 .toList();
-        if (!current.equals(yielding)) {
-            yielding = current;
-            reportYielding();
-        }
     }
 
-    /** Names the voters that would return the leadership for another reason than their release. */
-    void avoid(List<Peer> voters) {
-        if (!voters.equals(avoided)) {
-            avoided = voters;
-            reportYielding();
-        }
-    }
-
-    private void reportYielding() {
-        state.emit(new Effect.HandOver(
-                term,
-                new HandOverStep.Yielding(
-                        Stream.concat(yielding.stream(), avoided.stream()).toList())));
+    /** The members that would return the leadership, because this node cannot read their results. */
+    List<Peer> yielding() {
+        return yielding;
     }
 
     /** Whether a node would return the leadership at once. */
@@ -175,20 +158,21 @@ final class Rollout {
         return new VoterTypes.Voter(voter.node(), types.lackedBy(voter), release.names(), yields);
     }
 
-    /** The successors take turns, because Election refuses one that is shutting down or behind. */
-    void deferred(List<String> successors, long now) {
+    void deferred(List<String> readers, long now) {
         retryAt = Deadline.after(now, timeout / 10);
-        if (successors.isEmpty()) {
-            return;
+        successors = readers;
+        if (!readers.isEmpty()) {
+            heldSince = heldSince == Deadline.NEVER ? Deadline.after(now, 0) : heldSince;
+            transfer.toBest(readers, now);
         }
-        heldSince = heldSince == Deadline.NEVER ? Deadline.after(now, 0) : heldSince;
-        String node = transfer.fitFirst(successors).get(Math.floorMod(attempts++, successors.size()));
-        releases.forEach((peer, release) -> {
-            if (peer.node().equals(node) && state.members().votes(peer)) {
-                state.yieldTo(release.id());
-            }
-        });
-        transfer.toVoter(node, now);
+    }
+
+    /** Election has chosen the target of a transfer. */
+    void chosen(Peer to) {
+        Release release = releases.get(to);
+        if (release != null && heldSince != Deadline.NEVER && successors.contains(to.node())) {
+            state.yieldTo(release.id());
+        }
     }
 
     boolean holdsBack() {

@@ -12,9 +12,18 @@ public sealed interface HandOverStep {
      * From Log: asks Election to choose the target. Election replies with {@link Chosen}, {@link NotYet} or
      * {@link Nobody}.
      *
-     * @param to the name of a voter, or null for the most suitable one
+     * @param among the names of the voters to choose from, or none for all
      */
-    record Wanted(@Nullable String to) implements HandOverStep {}
+    record Wanted(List<String> among) implements HandOverStep {
+        public Wanted(@Nullable String to) {
+            this(to == null ? List.of() : List.of(to));
+        }
+
+        /** {@return the only voter to choose from, or else null} */
+        public @Nullable String to() {
+            return among.size() == 1 ? among.get(0) : null;
+        }
+    }
 
     /**
      * From Election: asks Log to hold back proposals and let the target catch up. Log replies with {@link Level} or
@@ -49,10 +58,7 @@ public sealed interface HandOverStep {
     /** From Election: whether the quorum has the log, but has long been behind in applying it. */
     record Lagging(boolean any) implements HandOverStep {}
 
-    /** From Election: the voters that have announced that they are unfit to lead. */
-    record Unfit(List<String> voters) implements HandOverStep {}
-
-    /** From Log: the voters that would return the leadership, because this node cannot read their results. */
+    /** From Log: the voters, this one included, that would give the leadership away for their disk or release. */
     record Yielding(List<Peer> voters) implements HandOverStep {}
 
     /** From Log: the transfer is abandoned. This node remains leader and accepts proposals again. */

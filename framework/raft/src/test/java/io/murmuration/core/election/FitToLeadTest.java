@@ -35,6 +35,7 @@ final class FitToLeadTest {
     private final Fitness node = new Fitness();
     private final Rig leader = onNode(Rig.leading(THREE));
     private final Beats beats = new Beats(leader);
+    private long committed = 9;
 
     @Test
     void aStallMakesTheNodeUnfitInItsOtherGroupsForALimitedTime() {
@@ -139,8 +140,6 @@ final class FitToLeadTest {
         beats.pass(T, applied(9), N2_UNFIT, N3_FIT);
 
         assertThat(transferTo("n2")).isEqualTo(new Chosen(N2));
-        assertThat(beats.only(Effect.HandOver.class))
-                .containsExactly(new Effect.HandOver(1, new HandOverStep.Unfit(List.of("n2"))));
     }
 
     @Test
@@ -190,6 +189,45 @@ final class FitToLeadTest {
         slowFolds(2, N3_FIT);
         assertThat(chosen()).containsExactly(N3);
         assertThat(node.isFit(leader.now)).isFalse();
+    }
+
+    @Test
+    void slowQueriesAndWaitsForAThreadMoveNoLeadership() {
+        for (int step = 0; step < 10; step++) {
+            beats.pass(
+                    T.multipliedBy(2),
+                    election -> {
+                        election.logPulse(END, 9, false, 9, leader.now);
+                        election.machineIsNotFolding(leader.now);
+                    },
+                    N3_FIT);
+            leader.election.machinePulse(9, leader.now);
+        }
+
+        assertThat(chosen()).isEmpty();
+        assertThat(leader.election.view(leader.now).whyUnfit()).isNull();
+    }
+
+    @Test
+    void aLeaderWhoseDiskStaysBehindTheQuorumGivesWayToAFitVoter() {
+        writesBehind(3, N3_FIT);
+        writesBehind(6, N3_UNFIT);
+        assertThat(chosen()).isEmpty();
+
+        writesBehind(6, N3_FIT);
+        assertThat(chosen()).startsWith(N3);
+        assertThat(node.problem(leader.now)).startsWith("its disk fell behind");
+    }
+
+    @Test
+    void aLeaderWhoseDiskIsExhaustedGivesWayOnlyToAVoterWithSpace() {
+        leader.election.handOver(1, new HandOverStep.Yielding(List.of(Rig.N1, N2, N3)), leader.now);
+        beats.pass(T.multipliedBy(3), applied(9), N2_UNFIT, N3_FIT);
+        assertThat(chosen()).isEmpty();
+
+        leader.election.handOver(1, new HandOverStep.Yielding(List.of(Rig.N1, N3)), leader.now);
+        beats.pass(T, applied(9), N2_UNFIT, N3_FIT);
+        assertThat(chosen()).containsExactly(N2);
     }
 
     @Test
@@ -262,6 +300,22 @@ final class FitToLeadTest {
         for (int fold = 0; fold < count; fold++) {
             beats.pass(T.multipliedBy(2), election -> election.logPulse(END, 9, false, 9, leader.now), voter);
             leader.election.machinePulse(9, leader.now);
+        }
+    }
+
+    /** In each T, the quorum commits one entry, and this node writes the one that was committed some T earlier. */
+    private void writesBehind(int timeouts, Says voter) {
+        for (int step = 0; step < 15; step++) {
+            long commit = ++committed;
+            Says current = new Says(voter.peer(), new EntryId(commit, 1), commit, true, voter.priority());
+            beats.pass(
+                    T,
+                    election -> {
+                        election.logIsDurable(commit - timeouts);
+                        election.logPulse(current.last(), commit, true, commit, leader.now);
+                        election.machinePulse(commit, leader.now);
+                    },
+                    current);
         }
     }
 

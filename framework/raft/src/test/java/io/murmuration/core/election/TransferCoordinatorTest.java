@@ -118,7 +118,7 @@ final class TransferCoordinatorTest {
         List<Effect> ill = step(new Wanted("n3"));
         new Beats(rig).pass(T, well(), new Says(N3, END, 9, false, 0));
         List<Effect> silent = step(new Wanted("n2"));
-        List<Effect> best = step(new Wanted(null));
+        List<Effect> best = step(new Wanted(List.of()));
 
         assertThat(ill)
                 .containsExactly(says(new Nobody(
@@ -195,7 +195,7 @@ final class TransferCoordinatorTest {
     void transferWithoutATargetChoosesTheVoterWithTheLongestLog() {
         beats.pass(T, well(), N3_SHORT, N2_WELL);
 
-        assertThat(step(new Wanted(null))).containsExactly(says(new Chosen(N2)));
+        assertThat(step(new Wanted(List.of()))).containsExactly(says(new Chosen(N2)));
         assertThat(step(new Wanted("n3")))
                 .containsExactly(says(new Nobody(
                         "A leadership transfer to n2 is already in progress. Retry when it" + " has finished.")));
@@ -209,7 +209,7 @@ final class TransferCoordinatorTest {
         other.election.membersChanged(joint, true, other.now);
         new Beats(other).pass(T, healthProbes(other, END, 9, 9, 9), N2_WELL, N3_SHORT, Says.well(Rig.N4, END));
 
-        assertThat(other.election.handOver(1, new Wanted(null), other.now)).containsExactly(says(new Chosen(N3)));
+        assertThat(other.election.handOver(1, new Wanted(List.of()), other.now)).containsExactly(says(new Chosen(N3)));
     }
 
     @Test
@@ -548,11 +548,11 @@ final class TransferCoordinatorTest {
     void voterThatIsStillReplayingIsTheLastChoiceOfASuccessor() {
         Says replaying = new Says(N2, END, 2, true, 0);
         beats.pass(T.multipliedBy(3), well(), replaying, new Says(N3, END, 9, true, 0));
-        assertThat(step(new Wanted(null))).containsExactly(says(new Chosen(N3)));
+        assertThat(step(new Wanted(List.of()))).containsExactly(says(new Chosen(N3)));
 
         step(new GivenUp());
         beats.pass(T.multipliedBy(2), well(), replaying);
-        assertThat(step(new Wanted(null))).containsExactly(says(new Chosen(N2)));
+        assertThat(step(new Wanted(List.of()))).containsExactly(says(new Chosen(N2)));
     }
 
     @Test

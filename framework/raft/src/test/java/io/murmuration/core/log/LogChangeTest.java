@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 /** How the leader l changes the members (§6, thesis 4). */
 class LogChangeTest {
     private static final Members THREE = members("a", "b", "l");
-    private static final Effect.HandOver HANDS_OVER = new Effect.HandOver(5, new HandOverStep.Wanted(null));
+    private static final Effect.HandOver HANDS_OVER = new Effect.HandOver(5, new HandOverStep.Wanted(List.of()));
     private static final AddMembers ADD_C = new AddMembers(List.of("c"));
 
     private static Members with(Members members, List<Peer> outgoing, String... learners) {

@@ -363,7 +363,8 @@ class LogTransferTest {
         List<Effect> effects = chosen("a");
 
         assertThat(log.commit()).isEqualTo(11);
-        assertThat(((AdminResponse.InProgress) response(effects)).how()).startsWith("a is 10 entries behind");
+        assertThat(((AdminResponse.InProgress) response(effects)).how())
+                .startsWith("a lacks the entries after index 1, and is 10 entries behind");
         assertThat(all(effects, Effect.HandOver.class)).containsExactly(GIVEN_UP);
     }
 
@@ -431,7 +432,7 @@ class LogTransferTest {
     void transferWithoutATargetAsksElectionForTheBestVoter() {
         committed();
 
-        assertThat(ordered(null)).contains(new Effect.HandOver(3, new HandOverStep.Wanted(null)));
+        assertThat(ordered(null)).contains(new Effect.HandOver(3, new HandOverStep.Wanted(List.of())));
     }
 
     @Test

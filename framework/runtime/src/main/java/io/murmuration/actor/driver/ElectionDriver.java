@@ -102,6 +102,9 @@ public final class ElectionDriver implements Effect.Port {
         long steps = machine.progress().steps();
         core.machineWorked(steps != machineSteps, () -> machine.toleratesFold(core.isReplaceable(now)), now);
         machineSteps = steps;
+        if (!machine.isFolding()) {
+            core.machineIsNotFolding(now);
+        }
         if (now - foldCheckedAt >= timeout / 2) {
             foldCheckedAt = now;
             reportFold(machine.report());
@@ -172,6 +175,7 @@ public final class ElectionDriver implements Effect.Port {
             return core.steppedDown(m.term(), now);
         } else if (message instanceof ElectionMessage.LogHealth m) {
             core.pieceProgress(m.pieces());
+            core.logIsDurable(m.durable());
             core.logIsStarting(m.starting());
             return core.logPulse(m.last(), m.commit(), m.writing(), m.written(), now);
         } else if (message instanceof ElectionMessage.MachineHealth m) {

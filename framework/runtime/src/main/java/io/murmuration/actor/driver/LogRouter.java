@@ -137,6 +137,7 @@ final class LogRouter implements Port {
         host.toElection(new ElectionMessage.LogHealth(
                 effect.last(),
                 effect.commit(),
+                effect.durable(),
                 effect.writing(),
                 effect.written(),
                 effect.pieces(),

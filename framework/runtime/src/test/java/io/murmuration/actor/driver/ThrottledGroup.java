@@ -128,7 +128,7 @@ final class ThrottledGroup {
             if (message instanceof LogMessage.Fence fence) {
                 toElection(new ElectionMessage.Fenced(fence.term(), fence.attempt(), EntryId.NONE, Rig.THREE, true));
             } else if (message instanceof LogMessage.HealthProbe) {
-                toElection(new ElectionMessage.LogHealth(EntryId.NONE, 0, false, 0, 0, false));
+                toElection(new ElectionMessage.LogHealth(EntryId.NONE, 0, 0, false, 0, 0, false));
             }
         }
 

@@ -149,7 +149,7 @@ final class ElectionActorTest {
         machine.expectMessage(new MachineMessage.HealthProbe());
         assertThat(status(election)).isEqualTo(new Told(Role.LEADER, 1, "n1", null));
 
-        election.tell(new ElectionMessage.LogHealth(EntryId.NONE, 0, false, 0, 0, false));
+        election.tell(new ElectionMessage.LogHealth(EntryId.NONE, 0, 0, false, 0, 0, false));
         election.tell(new ElectionMessage.MachineHealth(0));
         election.tell(new ElectionMessage.ConfirmRead("n2", GATEWAY_ID, 9, 4, 1));
         election.tell(wire(N3, new ElectionRpc.HeartbeatReply(1, 1, EntryId.NONE, 0, true, 0)));

@@ -241,7 +241,8 @@ class LogActorTest {
                                         "setting:murmuration.lease-reads=off"))));
         assertThat(otherLog.receiveMessage()).isEqualTo(from(SELF, new LogRpc.Matched(3, 8, 1)));
         log.tell(new LogMessage.HealthProbe());
-        election.expectMessage(new ElectionMessage.LogHealth(new EntryId(1, 3), 0, false, write.sequence(), 0, true));
+        election.expectMessage(
+                new ElectionMessage.LogHealth(new EntryId(1, 3), 0, 1, false, write.sequence(), 0, true));
     }
 
     @Test
@@ -252,7 +253,7 @@ class LogActorTest {
         log.tell(new Wire(null, OTHER, new LogRpc.Outdated(9, 1)));
         log.tell(new LogMessage.HealthProbe());
 
-        election.expectMessage(new ElectionMessage.LogHealth(EntryId.NONE, 0, false, 0, 0, true));
+        election.expectMessage(new ElectionMessage.LogHealth(EntryId.NONE, 0, 0, false, 0, 0, true));
     }
 
     @Test

@@ -90,6 +90,9 @@ public final class LeadershipChecker {
     /** The observations of one node. */
     private static final class Observed {
         final Progress disk = new Progress();
+        /** The wait for this node's disk of the entries that were committed at one time. */
+        final Progress backlog = new Progress();
+
         final Progress fold = new Progress();
         /** The progress of the commit index while the node is the leader. */
         final Progress commit = new Progress();
@@ -156,12 +159,15 @@ public final class LeadershipChecker {
             own.runsSince = now;
             own.leadsTerm = -1;
             own.disk.at(now, false, 0);
+            own.backlog.at(now, false, 0);
             own.fold.at(now, false, 0);
             own.commit.at(now, false, 0);
             return;
         }
         long term = leads(node) ? election.view(node.nanos()).term() : -1;
         own.disk.at(now, node.disk().unsynced() > 0, node.disk().durable());
+        boolean behind = log.durable() < own.backlog.reached;
+        own.backlog.at(now, log.durable() < log.commit(), behind ? own.backlog.reached : log.commit());
         own.fold.at(
                 now, log.commit() > machine.applied().index(), machine.applied().index());
         own.commit.at(now, term >= 0 && term == own.leadsTerm && log.last().index() > log.commit(), log.commit());
@@ -249,7 +255,7 @@ public final class LeadershipChecker {
         long written = Math.max(own.disk.believed(now, timeout), stalled.apparent(node, ActorKind.STORE, now));
         long folded = Math.max(own.fold.believed(now, timeout), stalled.apparent(node, ActorKind.MACHINE, now));
         long heard = Math.max(own.commit.believed(now, timeout), stalled.apparent(node, ActorKind.LOG, now));
-        long longestStall = Math.max(written, Math.max(folded, heard));
+        long longestStall = Math.max(Math.max(written, own.backlog.believed(now, timeout)), Math.max(folded, heard));
         if (now >= own.cooldownUntil && longestStall < STALL_TIMEOUTS_MIN * timeout) {
             throw Invariant.STEADY_LEADER.violatedBy(
                     node.name() + " started a leadership transfer, but its longest stall lasted only "

@@ -14,7 +14,8 @@ public final class Fitness {
 
     private static final int DOUBLINGS_MAX = 4;
 
-    private final Backoff unfit = new Backoff(DOUBLINGS_MAX);
+    private long span;
+    private long until;
     private @Nullable Object lastGroup;
     private String cause = "";
     /** When a stall last followed one in another group. */
@@ -27,35 +28,40 @@ public final class Fitness {
      * @param why a clause that names the stall
      */
     public synchronized void stalled(Object group, String why, long timeout, long now) {
-        if (unfit.lasts(now)) {
-            unfit.restart(now);
+        if (!isFit(now)) {
             spreadAt = group.equals(lastGroup) ? spreadAt : now;
         } else {
-            unfit.begin(UNFIT_TIMEOUTS * timeout, now);
+            span = nextPause(UNFIT_TIMEOUTS * timeout, DOUBLINGS_MAX, span, now - until);
             spreadAt = Deadline.NEVER;
         }
+        until = now + span;
         lastGroup = group;
         cause = why;
     }
 
+    /** Doubles the last pause, unless there was none or it has been over for four times its length. */
+    public static long nextPause(long first, int doublingsMax, long last, long overFor) {
+        return last > 0 && overFor < 4 * last ? Math.min(2 * last, first << doublingsMax) : first;
+    }
+
     /** A stall has not ended, so the wait has not begun. */
     public synchronized void stillStalled(long now) {
-        unfit.restart(now);
+        until = now + span;
     }
 
     public synchronized boolean isFit(long now) {
-        return !unfit.lasts(now);
+        return span == 0 || now - until >= 0;
     }
 
     /** Whether a second group has stalled after a given time, which shows that the cause is the node. */
     public synchronized boolean hasSpreadSince(long since, long now) {
-        return spreadAt != Deadline.NEVER && spreadAt - since > 0 && unfit.lasts(now);
+        return spreadAt != Deadline.NEVER && spreadAt - since > 0 && !isFit(now);
     }
 
     /** A clause that says why this node is unfit, and for how much longer; null if it is fit. */
     public synchronized @Nullable String problem(long now) {
-        long seconds = (unfit.remaining(now) + 999_999_999) / 1_000_000_000;
-        return seconds == 0
+        long seconds = (until - now + 999_999_999) / 1_000_000_000;
+        return isFit(now)
                 ? null
                 : String.format(
                         Locale.ROOT,
