@@ -2,6 +2,7 @@ package io.murmuration.http;
 
 import io.murmuration.GroupClient;
 import io.murmuration.machine.internal.ClientDetails;
+import io.murmuration.machine.internal.FairShare;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -14,60 +15,58 @@ import java.util.concurrent.TimeUnit;
  * neither can starve the others. Thread-safe.
  */
 final class Admission {
-    private final Slots<Exchange> requests;
-    private final Slots<Exchange> waiters;
+    private final Pool requests;
+    private final Pool waiters;
     private final BodyBudget budget;
     private boolean closed;
 
-    private record BodyOwner(Slots<Exchange> pool, int shard) {}
+    /** A request is open before its body is read, and counts toward the share of a shard only later. */
+    private record Pool(int max, String name, Set<Exchange> open, FairShare shares) {}
 
     Admission(HttpSettings settings, GroupClient client, BodyBudget budget) {
         int shards = client instanceof ClientDetails details ? details.shards() : 1;
-        this.requests = new Slots<>(settings.requestsMax(), shards, false);
-        this.waiters = new Slots<>(settings.waitersMax(), shards, true);
+        this.requests = new Pool(settings.requestsMax(), "requests", new HashSet<>(), new FairShare(shards, false));
+        this.waiters =
+                new Pool(settings.waitersMax(), "waiting requests", new HashSet<>(), new FairShare(shards, true));
         this.budget = budget;
     }
 
     /** Counts an exchange until it has finished, or throws a {@link Refusal}. */
-    void admit(Exchange exchange) {
-        Slots<Exchange> pool = exchange.waits() ? waiters : requests;
-        synchronized (this) {
-            if (closed) {
-                throw new Refusal(Failures.stopping(Problem.Outcome.NOT_APPLIED));
-            }
-            if (!pool.take(exchange)) {
-                throw new Refusal(
-                        Problem.Code.OVERLOADED,
-                        "This node already has " + pool.max() + (exchange.waits() ? " waiting" : "")
-                                + " requests in flight. Retry later, or on another node.");
-            }
+    synchronized void admit(Exchange exchange) {
+        Pool pool = exchange.waits() ? waiters : requests;
+        if (closed) {
+            throw new Refusal(Failures.stopping(Problem.Outcome.NOT_APPLIED));
+        } else if (pool.open().size() >= pool.max()) {
+            throw overloaded("This node already has " + pool.max() + " " + pool.name() + " in flight.");
         }
+        pool.open().add(exchange);
         exchange.onShard(shard -> assign(pool, exchange, shard));
-        var unused = exchange.finished().thenRun(() -> {
-            synchronized (this) {
-                pool.release(exchange);
-            }
-        });
+        var unused = exchange.finished().thenRun(() -> release(pool, exchange));
     }
 
-    private void assign(Slots<Exchange> pool, Exchange exchange, int shard) {
-        synchronized (this) {
-            if (!pool.assign(exchange, shard, System.nanoTime())) {
-                throw new Refusal(
-                        Problem.Code.OVERLOADED,
-                        "The requests that wait for "
-                                + (shard == ClientDetails.ALL_SHARDS ? "all shards" : "shard " + shard)
-                                + " have used their share of this node's " + pool.max() + " slots for"
-                                + (exchange.waits() ? " waiting" : "") + " requests. Retry later, or on another node.");
-            }
+    private synchronized void assign(Pool pool, Exchange exchange, int shard) {
+        if (!pool.open().contains(exchange)) {
+            return;
+        } else if (!pool.shares().take(exchange, shard, 1, pool.max(), System.nanoTime())) {
+            throw overloaded("The requests that wait for "
+                    + (shard == ClientDetails.ALL_SHARDS ? "all shards" : "shard " + shard)
+                    + " have used their share of this node's " + pool.max() + " slots for " + pool.name() + ".");
         }
         // A body stays with the shard of the request's first call.
         long bytes = exchange.bodyBytes().getAndSet(0);
         if (bytes > 0) {
-            BodyOwner owner = new BodyOwner(pool, shard);
-            budget.assign(owner, bytes, exchange.waits());
-            var unused = exchange.finished().thenRun(() -> budget.unassign(owner, bytes));
+            budget.assign(exchange, List.of(pool.shares(), shard), bytes, exchange.waits());
         }
+    }
+
+    private synchronized void release(Pool pool, Exchange exchange) {
+        pool.open().remove(exchange);
+        pool.shares().release(exchange);
+        budget.unassign(exchange);
+    }
+
+    private static Refusal overloaded(String cause) {
+        return new Refusal(Problem.Code.OVERLOADED, cause + " Retry later, or on another node.");
     }
 
     /** Refuses new requests and ends all waits. The others get their answers, or are aborted after {@code grace}. */
@@ -75,8 +74,8 @@ final class Admission {
         Set<Exchange> open;
         synchronized (this) {
             closed = true;
-            open = new HashSet<>(requests.taken());
-            open.addAll(waiters.taken());
+            open = new HashSet<>(requests.open());
+            open.addAll(waiters.open());
         }
         open.forEach(Exchange::interrupt);
         List<CompletableFuture<Void>> ends =

@@ -132,11 +132,7 @@ final class Bodies {
         void growTo(long size) {
             if (size > counted) {
                 long more = Math.max(size - counted, BodyBudget.SMALL_BYTES);
-                if (exchange.waits()) {
-                    budget.reserveForWait(COPIES * more);
-                } else {
-                    budget.reserve(COPIES * more);
-                }
+                budget.reserve(COPIES * more, exchange.waits());
                 counted += more;
                 exchange.bodyBytes().addAndGet(COPIES * more);
                 var unused = exchange.finished().thenRun(() -> budget.release(COPIES * more, exchange.waits()));

@@ -1,6 +1,7 @@
 package io.murmuration.http;
 
 import io.murmuration.Murmuration;
+import io.murmuration.machine.internal.FairShare;
 import io.murmuration.spi.HttpMemory;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -65,10 +66,10 @@ final class BodyBudget implements Extension {
     /** The part of {@link #held} that belongs to requests which wait. */
     private long waiting;
 
-    /** The bytes of the request bodies whose shard is known. Each pool of an API has its own owner for a shard. */
-    private final Map<Object, Long> assigned = new HashMap<>();
+    /** The request bodies whose shard is known, and those among them that wait. */
+    private final FairShare bodies = new FairShare(FairShare.ANY_GROUPS, true);
 
-    private long assignedBytes;
+    private final FairShare waitingBodies = new FairShare(FairShare.ANY_GROUPS, true);
 
     BodyBudget(long bytesMax, LongSupplier clock) {
         this(new Unshared(2 * bytesMax), clock);
@@ -107,18 +108,16 @@ final class BodyBudget implements Extension {
         return ID.get(system);
     }
 
-    /** Counts bytes until {@link #release}, or throws a {@link Refusal}. */
-    synchronized void reserve(long bytes) {
-        take(bytes, bytesMax());
-    }
-
-    /** The same for a command that waits, which must leave room for those that end its wait. */
-    synchronized void reserveForWait(long bytes) {
-        if (waiting > 0 && waiting + bytes > bytesMax() / 2) {
+    /**
+     * Counts bytes until {@link #release}, or throws a {@link Refusal}. A command that waits must leave room for those
+     * that end its wait.
+     */
+    synchronized void reserve(long bytes, boolean waits) {
+        if (waits && waiting > 0 && waiting + bytes > bytesMax() / 2) {
             throw refusal();
         }
-        take(bytes, bytesMax());
-        waiting += bytes;
+        take(bytes);
+        waiting += waits ? bytes : 0;
     }
 
     /** Completes when the bodies that are being sent now have left, or have been dropped. */
@@ -133,32 +132,18 @@ final class BodyBudget implements Extension {
         waiting -= waits ? bytes : 0;
     }
 
-    /**
-     * Counts a reserved body toward its shard until {@link #unassign}, or throws a {@link Refusal}. In the last quarter
-     * of the budget, a shard may hold no more than remains free, so that one which does not answer leaves room.
-     */
-    synchronized void assign(Object shard, long bytes, boolean waits) {
-        long own = assigned.getOrDefault(shard, 0L);
-        boolean fair = isFair(own, bytes, bytesMax() - assignedBytes, bytesMax())
-                && (!waits || isFair(own, bytes, bytesMax() / 2 - waiting + bytes, bytesMax() / 2));
-        if (!fair) {
+    /** Counts a reserved body toward the share of its shard until {@link #unassign}, or throws a {@link Refusal}. */
+    void assign(Object request, Object shard, long bytes, boolean waits) {
+        long now = clock.getAsLong();
+        if (!bodies.take(request, shard, bytes, bytesMax(), now)
+                || (waits && !waitingBodies.take(request, shard, bytes, bytesMax() / 2, now))) {
             throw refusal();
         }
-        assigned.put(shard, own + bytes);
-        assignedBytes += bytes;
     }
 
-    private static boolean isFair(long own, long bytes, long free, long max) {
-        return own == 0 || free - bytes >= Math.min(max / 4, own);
-    }
-
-    synchronized void unassign(Object shard, long bytes) {
-        assigned.computeIfPresent(shard, (same, own) -> own == bytes ? null : own - bytes);
-        assignedBytes -= bytes;
-    }
-
-    synchronized void release(long bytes) {
-        release(bytes, false);
+    void unassign(Object request) {
+        bodies.release(request);
+        waitingBodies.release(request);
     }
 
     synchronized long held() {
@@ -200,7 +185,7 @@ final class BodyBudget implements Extension {
                     evict(content.bytes.length, 2 * bytesMax(), any -> true);
                     count(content.bytes.length);
                 } else {
-                    take(content.bytes.length, bytesMax());
+                    take(content.bytes.length);
                 }
                 contents.put(content.key, content);
             }
@@ -215,9 +200,9 @@ final class BodyBudget implements Extension {
         return outgoing;
     }
 
-    private void take(long bytes, long limit) {
-        evict(bytes, limit, Outgoing::isStalled);
-        if (!fits(bytes, limit)) {
+    private void take(long bytes) {
+        evict(bytes, bytesMax(), Outgoing::isStalled);
+        if (!fits(bytes, bytesMax())) {
             throw refusal();
         }
         count(bytes);

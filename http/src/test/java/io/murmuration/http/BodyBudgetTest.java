@@ -66,7 +66,7 @@ final class BodyBudgetTest {
         answer("third", BODY);
 
         assertThatThrownBy(() -> answer("fourth", BODY)).isInstanceOf(Refusal.class);
-        assertThatThrownBy(() -> budget.reserve(1)).isInstanceOf(Refusal.class);
+        assertThatThrownBy(() -> budget.reserve(1, false)).isInstanceOf(Refusal.class);
         assertThat(aborted).containsExactly("stalled");
         assertThatThrownBy(stalled::next).hasMessageContaining("does not read");
         assertThat(answer("small", BodyBudget.SMALL_BYTES).next().size()).isEqualTo(BodyBudget.SMALL_BYTES);
@@ -87,7 +87,7 @@ final class BodyBudgetTest {
 
     @Test
     void requestsThatFillTheBudgetCostNoReplyItsConnection() {
-        budget.reserve(2 * BODY);
+        budget.reserve(2 * BODY, false);
 
         budget.force(new byte[BODY], connection("first"));
         budget.force(new byte[BODY], connection("second"));
@@ -139,22 +139,23 @@ final class BodyBudgetTest {
     void theBodiesOfOneShardLeaveRoomForThoseOfAnother() {
         long body = budget.bytesMax() / 16;
         for (int held = 0; held < 12; held++) {
-            budget.reserve(body);
-            budget.assign("stopped", body, false);
+            budget.reserve(body, false);
+            budget.assign(held, "stopped", body, false);
         }
-        assertThatThrownBy(() -> budget.assign("stopped", body, false)).isInstanceOf(Refusal.class);
+        assertThatThrownBy(() -> budget.assign(12, "stopped", body, false)).isInstanceOf(Refusal.class);
 
-        budget.reserveForWait(body);
-        budget.assign("healthy", body, true);
-        budget.unassign("stopped", 2 * body);
-        budget.assign("stopped", body, false);
+        budget.reserve(body, true);
+        budget.assign(13, "healthy", body, true);
+        budget.unassign(0);
+        budget.unassign(1);
+        budget.assign(14, "stopped", body, false);
     }
 
     @Test
     void waitingCommandsLeaveHalfOfTheBudget() {
-        budget.reserveForWait(BODY);
+        budget.reserve(BODY, true);
 
-        assertThatThrownBy(() -> budget.reserveForWait(1)).isInstanceOf(Refusal.class);
-        budget.reserve(BODY);
+        assertThatThrownBy(() -> budget.reserve(1, true)).isInstanceOf(Refusal.class);
+        budget.reserve(BODY, false);
     }
 }

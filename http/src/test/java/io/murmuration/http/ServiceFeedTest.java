@@ -147,7 +147,7 @@ final class ServiceFeedTest {
         long everything = 4 * budget.bytesMax();
         try (Wire stream = new Wire(server.port())) {
             stream.send("GET", NEWEST, "").receive();
-            budget.reserve(everything);
+            budget.reserve(everything, false);
             try {
                 DIARIES.write(0, 1, 5_000);
                 DIARIES.write(0, 1, 20_000);
@@ -156,7 +156,7 @@ final class ServiceFeedTest {
                         .until(() -> stream.event().contains("xxx"));
                 assertThat(stream.event()).isEqualTo(":\n\n");
             } finally {
-                budget.release(everything);
+                budget.release(everything, false);
             }
             await().atMost(Duration.ofSeconds(30))
                     .pollInSameThread()

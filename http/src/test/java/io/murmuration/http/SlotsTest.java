@@ -3,6 +3,7 @@ package io.murmuration.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.murmuration.machine.internal.FairShare;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
@@ -17,52 +18,64 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Shards that do not answer leave slots to the others. */
 final class SlotsTest {
+    /** Uses the shares as {@link Admission} does. */
+    private record Slots(int max, FairShare shares, List<Object> taken) {
+        Slots(int max, int shards, boolean forWaits) {
+            this(max, new FairShare(shards, forWaits), new ArrayList<>());
+        }
+    }
+
     /** Offers requests that never end, and returns how many are admitted. */
-    private static int offer(Slots<Object> slots, int shard, int count, long now) {
-        int admitted = 0;
-        for (int sent = 0; sent < count; sent++) {
+    private static int offer(Slots slots, int shard, int count, long now) {
+        int before = slots.taken().size();
+        for (int sent = 0; sent < count && slots.taken().size() < slots.max(); sent++) {
             Object request = new Object();
-            if (slots.take(request) && slots.assign(request, shard, now)) {
-                admitted++;
-            } else {
-                slots.release(request);
+            if (slots.shares().take(request, shard, 1, slots.max(), now)) {
+                slots.taken().add(request);
             }
         }
-        return admitted;
+        return slots.taken().size() - before;
     }
 
     @ParameterizedTest
     @CsvSource({"1, 1024", "2, 896", "64, 896", "1024, 768"})
     void aLoneBusyShardGetsMostSlots(int shards, int expected) {
-        assertThat(offer(new Slots<>(1024, shards, false), 0, 2000, 0)).isEqualTo(expected);
+        assertThat(offer(new Slots(1024, shards, false), 0, 2000, 0)).isEqualTo(expected);
     }
 
     @ParameterizedTest
-    @CsvSource({"1024, 4, 3, 16", "1024, 64, 63, 1", "102, 8, 7, 1", "16, 4, 3, 1", "1024, 512, 100, 1"})
+    @CsvSource({
+        "1024, 4, 3, 16",
+        "1024, 64, 63, 1",
+        "102, 8, 7, 1",
+        "16, 4, 3, 1",
+        "1024, 512, 190, 1",
+        "1024, 128, 127, 1"
+    })
     void shardsThatStopOneAfterAnotherLeaveRoom(int max, int shards, int stopped, int left) {
         for (boolean forWaits : List.of(false, true)) {
-            Slots<Object> slots = new Slots<>(max, shards, forWaits);
+            Slots slots = new Slots(max, shards, forWaits);
             for (int shard = 0; shard < stopped; shard++) {
                 offer(slots, shard, max, 0);
             }
             assertThat(offer(slots, stopped, max, 0)).isGreaterThanOrEqualTo(left);
-            assertThat(slots.taken().size()).isLessThanOrEqualTo(max);
         }
     }
 
     @Test
     void slowShardsLeaveTheWholeReserveAndRegainTheirShareAtOnce() {
-        Slots<Object> slots = new Slots<>(1024, 64, false);
+        Slots slots = new Slots(1024, 64, false);
         for (int round = 0; round < 100; round++) {
             for (int shard = 0; shard < 60; shard++) {
-                offer(slots, shard, 1, round * Slots.SLOW_NANOS);
+                offer(slots, shard, 1, round * FairShare.SLOW_NANOS);
             }
         }
         assertThat(slots.taken()).hasSize(896);
 
-        List.copyOf(slots.taken()).forEach(slots::release);
+        slots.taken().forEach(slots.shares()::release);
+        slots.taken().clear();
 
-        assertThat(offer(slots, 0, 2000, 100 * Slots.SLOW_NANOS)).isEqualTo(896);
+        assertThat(offer(slots, 0, 2000, 100 * FairShare.SLOW_NANOS)).isEqualTo(896);
     }
 
     @Test

@@ -1,27 +1,83 @@
 package io.murmuration.machine.internal;
 
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
 /**
- * Divides a fixed number of slots among groups, so that those which do not answer cannot take them all. Any group may
- * use all but a reserve. In the reserve, a group gets its first slot, and further ones only while it holds fewer than
- * remain free for the groups that are busy.
+ * Divides slots or bytes among groups, so that those which do not answer cannot take them all. Any group may use all
+ * but a reserve. In the reserve, a group gets its first request, and further ones only while it leaves as much as it
+ * holds, and a slot for each idle group. The caller enforces the limit itself. Thread-safe.
  */
 public final class FairShare {
-    private FairShare() {}
+    /** A group with a request of this age gets nothing of the reserve, unless its requests are meant to last. */
+    public static final long SLOW_NANOS = 1_000_000_000;
 
-    /** An eighth of the slots, or one for each other group up to a quarter. A lone group leaves none. */
-    public static int reserve(int max, int others) {
-        return others <= 0 ? 0 : Math.max(max / 8, Math.min(others, (max + 3) / 4));
+    /** For a number of groups that is not known. The reserve is then a quarter. */
+    public static final int ANY_GROUPS = 0;
+
+    private record Part(Object request, Object group, long amount, long takenAt) {}
+
+    /** What one group holds, oldest first. */
+    private static final class Holder {
+        final Set<Part> parts = new LinkedHashSet<>();
+        long own;
     }
 
-    /**
-     * Whether a group may take another slot.
-     *
-     * @param own the slots that it holds
-     * @param others the number of other groups
-     * @param idle how many of those may hold no slot
-     */
-    public static boolean admits(int max, int free, int own, int others, int idle) {
-        int reserve = reserve(max, others);
-        return free > reserve || (free > 0 && (own == 0 || own < free - Math.min(idle, reserve / 2)));
+    private final int groups;
+    private final boolean lasting;
+    private final Map<Object, Part> parts = new HashMap<>();
+    private final Map<Object, Holder> holders = new HashMap<>();
+    private long held;
+
+    /** {@code lasting} if the age of a request says nothing about its group. */
+    public FairShare(int groups, boolean lasting) {
+        this.groups = groups;
+        this.lasting = lasting;
+    }
+
+    /** Whether a group that holds {@code own} may take more, after which {@code left} would be free. */
+    public static boolean admits(long max, long left, long own, int groups, int idle) {
+        long firstSlots = Math.min(groups == ANY_GROUPS ? max : groups - 1, (3 * max + 15) / 16);
+        long reserve = groups == 1 ? 0 : Math.max(max / 8, firstSlots + max / 16);
+        return own == 0 || left >= Math.min(reserve, own + Math.min(idle, firstSlots));
+    }
+
+    /** Counts a request toward this group instead of its former one. Returns false if the group has its share. */
+    public synchronized boolean take(Object request, Object group, long amount, long max, long now) {
+        Part former = parts.get(request);
+        if (former != null && former.group().equals(group)) {
+            return true;
+        }
+        release(request);
+        Holder holder = holders.computeIfAbsent(group, first -> new Holder());
+        boolean slow = !lasting
+                && holder.own > 0
+                && now - holder.parts.iterator().next().takenAt() >= SLOW_NANOS;
+        if (!admits(max, max - held - amount, slow ? max : holder.own, groups, Math.max(0, groups - holders.size()))) {
+            return false;
+        }
+        Part part = new Part(request, group, amount, now);
+        parts.put(request, part);
+        holder.parts.add(part);
+        holder.own += amount;
+        held += amount;
+        return true;
+    }
+
+    /** Does nothing for a request that is not counted. */
+    public synchronized void release(Object request) {
+        Part part = parts.remove(request);
+        if (part != null) {
+            Holder holder = Objects.requireNonNull(holders.get(part.group()));
+            holder.parts.remove(part);
+            holder.own -= part.amount();
+            held -= part.amount();
+            if (holder.own == 0) {
+                holders.remove(part.group());
+            }
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.murmuration.actor.wait;
 
 import io.murmuration.machine.internal.FairShare;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 
 /**
  * The limits that the waiters of all groups on a node share: their number and their processor time. A group pays after
@@ -54,13 +55,9 @@ public final class WaitBudget {
 
     /** Admits a waiter of a group that has {@code own} already, on a node with this many groups. */
     boolean admit(int own, int groups) {
-        for (int count = waiters.get(); ; count = waiters.get()) {
-            if (!FairShare.admits(waitersMax, waitersMax - count, own, groups - 1, groups - 1)) {
-                return false;
-            } else if (waiters.compareAndSet(count, count + 1)) {
-                return true;
-            }
-        }
+        IntPredicate fits = count ->
+                count < waitersMax && FairShare.admits(waitersMax, waitersMax - count - 1, own, groups, groups - 1);
+        return fits.test(waiters.getAndUpdate(count -> fits.test(count) ? count + 1 : count));
     }
 
     void release() {

@@ -341,7 +341,8 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
 
     @Override
     public boolean admit() {
-        boolean admits = context.budget().admit(admitted, memory.pool().accounts());
+        boolean admits =
+                context.budget().admit(admitted, Math.max(1, memory.pool().accounts()));
         admitted += admits ? 1 : 0;
         return admits;
     }
