@@ -106,7 +106,7 @@ final class GroupMutants {
                         .patch("actor/gateway/BusyGroups.java", "admittedCommands >= window", "false")
                         .caughtByUnitTest(SCENARIOS + "groupsWithManyCommandsInFlightTakeTurnsWithLargeBatches"),
                 Mutant.of("rounds over a distance", "command batching", "commands wait half a round trip")
-                        .patch("core/client/TripEstimate.java", "shortest < DISTANT_NANOS", "true")
+                        .patch(ROUNDS, "trips.base() < DISTANT_NANOS", "true")
                         .caughtByUnitTest(SCENARIOS + "distantGroupsDoNotWaitForEachOther"),
                 Mutant.of("rounds await silent groups", "command batching", "each retry delays the other groups")
                         .patch(ROUNDS, "member.silent = true", "member.silent = false")

@@ -50,7 +50,7 @@ final class PipelineMutants {
                         .patch("core/log/CatchUpPacer.java", "&& link.isNext(this, now)", "&& false")
                         .caughtByUnitTest(CATCH_UP + "aReplicaThatStopsDoesNotKeepTheWindowFromOtherGroups"),
                 Mutant.of("slow peer taken for a narrow link", "catch-up", "a restarted node never catches up")
-                        .patch("core/model/flow/LinkBursts.java", "measures ? Phase.DRAINING", "false ? Phase.DRAINING")
+                        .patch("core/model/flow/LinkWindow.java", "measures ? Phase.DRAINING", "false ? Phase.DRAINING")
                         .caughtByUnitTest(CATCH_UP + "theQueueOfASlowFollowerShrinksWhenTheBandwidthFalls"),
                 Mutant.of("earlier probe taken for loss", "catch-up", "queued chunks are sent again")
                         .patch("core/snapshot/ChunkRequests.java", "request.probesBefore < number", "true")

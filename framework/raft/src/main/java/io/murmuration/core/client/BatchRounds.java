@@ -1,5 +1,6 @@
 package io.murmuration.core.client;
 
+import io.murmuration.core.model.flow.RoundTrips;
 import io.murmuration.core.model.time.Deadline;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -25,6 +26,18 @@ public final class BatchRounds {
 
     private static final int ANSWERED_PER_STRAGGLER = 8;
 
+    /** Within a region, two round trips and an fsync take less. */
+    private static final long DISTANT_NANOS = 5_000_000;
+
+    /** How much of a trip each command in flight on the node explains. Otherwise, steady rounds look like distance. */
+    private static final long COMMAND_NANOS = 250_000;
+
+    /** No load explains a whole period of longer trips, because distance too keeps many commands in flight. */
+    private static final long EXPLAINED_NANOS_MAX = 15_000_000;
+
+    /** The first trips include class loading and connecting. */
+    private static final int COLD_TRIPS = 3;
+
     /**
      * When groups form rounds.
      *
@@ -42,7 +55,7 @@ public final class BatchRounds {
     private final Set<Member> waiting = new LinkedHashSet<>();
     private int commandsInFlight;
     private int commandsWaiting;
-    private boolean running;
+    private volatile boolean running;
     private long beganAt;
 
     /** The usual trip of the round's fastest group. */
@@ -62,6 +75,7 @@ public final class BatchRounds {
         return new Member(flush);
     }
 
+    /** May be called on any thread. */
     public boolean isRunning() {
         return running;
     }
@@ -129,7 +143,7 @@ public final class BatchRounds {
     /** One group's part in the rounds. */
     public final class Member {
         private final Runnable flush;
-        private final TripEstimate trips = new TripEstimate();
+        private final RoundTrips trips = new RoundTrips(8, COLD_TRIPS);
         private int inFlight;
         private int unsent;
 
@@ -152,7 +166,7 @@ public final class BatchRounds {
         /** Whether these unsent commands wait. If so, the group is flushed when the round ends, and may then send. */
         public boolean waits(int commands, long now) {
             boolean single = commands == 1 && inFlight == 0 && now - progressAt > limits.nanosMax();
-            if (!running || released || single || !trips.isNear()) {
+            if (!running || released || single || !isNear()) {
                 return false;
             }
             commandsWaiting += commands - unsent;
@@ -175,7 +189,7 @@ public final class BatchRounds {
             load = commandsInFlight;
             released = false;
             stopWaiting();
-            if (silent || !trips.isNear()) {
+            if (silent || !isNear()) {
                 return;
             }
             if (!running) {
@@ -194,7 +208,8 @@ public final class BatchRounds {
 
         /** Records the answer to a batch, and for how many commands an answer is still expected. */
         public void answered(long tripNanos, int commands, long now) {
-            trips.add(tripNanos, Math.max(load, commandsInFlight), now);
+            long explained = Math.min(Math.max(load, commandsInFlight) * COMMAND_NANOS, EXPLAINED_NANOS_MAX);
+            trips.add(tripNanos, tripNanos <= explained, now);
             progressAt = now;
             silent = false;
             if (awaited.contains(this)) {
@@ -207,6 +222,11 @@ public final class BatchRounds {
         /** Nothing is in flight any more, be it answered, refused or timed out. */
         public void idle() {
             setInFlight(0);
+        }
+
+        /** Whether the group has answered, and is close or spends most of a trip in queues. */
+        boolean isNear() {
+            return trips.usualNanos() >= 0 && (trips.base() < DISTANT_NANOS || trips.usualNanos() > 2 * trips.base());
         }
 
         private boolean keepsPace(long now) {

@@ -40,10 +40,8 @@ final class SendWindow {
     private long answeredAt;
     /** The highest sequence number that the current target has answered, or 0. */
     private long answeredSequence;
-    /** When the first message was sent to the current target; undefined while {@link #asked} is false. */
-    private long askedSince;
-
-    private boolean asked;
+    /** When the first message was sent to the current target, or {@link Deadline#NEVER}. */
+    private long askedSince = Deadline.NEVER;
     /** The latencies of the last two replies, measured from the first copy. */
     private long took;
 
@@ -115,10 +113,7 @@ final class SendWindow {
     }
 
     void sent(Batch batch, List<PendingCommand> commands) {
-        if (!asked) {
-            asked = true;
-            askedSince = batch.sentAt;
-        }
+        askedSince = Deadline.earlier(askedSince, batch.sentAt);
         for (PendingCommand command : commands) {
             command.batch = batch;
             bytes += command.command.size();
@@ -140,15 +135,15 @@ final class SendWindow {
         timedOut = false;
         answeredSequence = Math.max(answeredSequence, command.sequence);
         // Outcomes that arrive in one message count as one sample.
-        if (asked && now != answeredAt && command.firstSentAt - askedSince >= 0) {
+        if (now != answeredAt && Deadline.due(askedSince, command.firstSentAt)) {
             tookBefore = took;
             took = now - command.firstSentAt;
         }
-        if (command.batch != null && command.batch.number >= answered) {
-            answered = command.batch.number;
+        Batch batch = command.batch;
+        if (batch != null && batch.number >= answered) {
+            answered = batch.number;
             answeredAt = now;
         }
-        Batch batch = command.batch;
         if (batch != null && batch.unanswered == 1) {
             // Commands that the last batch has overtaken are lost or withheld, so no round should wait for them.
             crowd.answered(now - batch.sentAt, batch.number == lastBatch ? 0 : count - 1, now);
@@ -174,7 +169,7 @@ final class SendWindow {
 
     /** Empties the window when the target or the session changes, or the client closes. */
     void releaseAll() {
-        asked = false;
+        askedSince = Deadline.NEVER;
         awaitsRound = false;
         took = 0;
         answeredSequence = 0;

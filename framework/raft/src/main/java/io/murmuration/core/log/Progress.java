@@ -347,28 +347,25 @@ final class Progress {
             match = index;
             lastProgressAt = now;
         }
-        learn(full ? null : asked);
         if (full) {
             // An immediate resend would be refused immediately, in a busy loop.
             roomBytes = reducedRoom();
             probeFrom(match + 1);
             return;
+        } else if (asked != null) {
+            acknowledgedCommitIndex = Math.max(acknowledgedCommitIndex, Math.min(asked.commit(), asked.last()));
         }
         if (state == State.SNAPSHOTTING) {
             if (match >= tail.base().index()) {
-                forgetFlights();
+                restart(State.REPLICATING);
                 refill.beginRound(match, tail.lastIndex(), now);
-                state = State.REPLICATING;
                 next = match + 1;
-                sentCommitIndex = 0;
             }
-            return;
-        }
-        if (state == State.PROBING) {
+        } else if (state == State.PROBING) {
             endProbing(asked, index);
-            return;
+        } else {
+            slideWindow(answered, asked, timeout, now);
         }
-        slideWindow(answered, asked, timeout, now);
     }
 
     /**
@@ -438,11 +435,8 @@ final class Progress {
 
     /** Records a sent snapshot offer, and returns its sequence number. */
     long offered(long now) {
-        pieces.stop();
-        forgetFlights();
-        state = State.SNAPSHOTTING;
+        restart(State.SNAPSHOTTING);
         snapshotUnavailable = false;
-        commitNotificationDueAt = Deadline.NEVER;
         sentAt = now;
         return ++sequence;
     }
@@ -487,20 +481,13 @@ final class Progress {
 
     /** Returns to probing from this index, but never from an entry that is known to match. */
     void probeFrom(long index) {
-        pieces.stop();
-        forgetFlights();
-        state = State.PROBING;
+        restart(State.PROBING);
         next = Math.max(index, match + 1);
-        sentCommitIndex = 0;
-        commitNotificationDueAt = Deadline.NEVER;
     }
 
     /** Marks the follower as having lost acknowledged entries. */
     void damaged() {
-        pieces.stop();
-        forgetFlights();
-        state = State.DAMAGED;
-        commitNotificationDueAt = Deadline.NEVER;
+        restart(State.DAMAGED);
     }
 
     /** The notice for a damaged follower, which has no other way to learn that it is excluded. */
@@ -535,10 +522,12 @@ final class Progress {
         return state == State.REPLICATING && flights.isEmpty() ? sentAt + timeout : Deadline.NEVER;
     }
 
-    private void learn(@Nullable Flight answered) {
-        if (answered != null) {
-            acknowledgedCommitIndex = Math.max(acknowledgedCommitIndex, Math.min(answered.commit(), answered.last()));
-        }
+    private void restart(State entered) {
+        pieces.stop();
+        forgetFlights();
+        state = entered;
+        sentCommitIndex = 0;
+        commitNotificationDueAt = Deadline.NEVER;
     }
 
     private void forgetFlights() {

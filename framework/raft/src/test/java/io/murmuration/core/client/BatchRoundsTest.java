@@ -171,13 +171,14 @@ class BatchRoundsTest {
     }
 
     private boolean staysNear(long tripMillis, int commands) {
-        TripEstimate trips = new TripEstimate();
-        trips.add(MILLI, 1, now);
+        Member member = new BatchRounds(new BatchRounds.Limits(16, 512, 100 * MILLI)).member(() -> {});
+        member.answered(MILLI, 0, now);
         for (int i = 0; i < 3_000; i++) {
+            member.sent(commands, now);
             now += tripMillis * MILLI;
-            trips.add(tripMillis * MILLI, commands, now);
+            member.answered(tripMillis * MILLI, 0, now);
         }
-        return trips.isNear();
+        return member.isNear();
     }
 
     private Member group(String name, long tripMillis) {

@@ -51,19 +51,18 @@ public final class BusyGroups implements Extension {
     private final long tickNanos;
     private final NodeTimers timers;
 
-    // Guarded by this. Both sets are in the order of arrival.
+    // Guarded by this. The sets are in the order of arrival.
     private final Set<Member> admitted = new LinkedHashSet<>();
     private final Set<Member> waiting = new LinkedHashSet<>();
+    private final Set<Member> busy = new LinkedHashSet<>();
     private final BatchRounds rounds;
     private long roundTimerAt = Deadline.NEVER;
     private int admittedCommands;
-    private int busy;
     private long ticks;
     private boolean ticking;
 
     // Read without the lock.
     private volatile boolean dense;
-    private volatile boolean inRound;
 
     public BusyGroups(Limits limits, long electionTimeoutNanos, NodeTimers timers) {
         int denseFrom = limits.denseFrom();
@@ -95,42 +94,10 @@ public final class BusyGroups implements Extension {
         return admitted.size() >= denseFrom && admittedCommands >= window;
     }
 
-    private synchronized boolean admits(Member member, int commands) {
-        if (admitted.contains(member)) {
-            return true;
-        }
-        member.commands = commands;
-        if (!isFull()) {
-            admit(member);
-            return true;
-        }
-        if (waiting.add(member)) {
-            member.since = ticks;
-            tickIfNeeded();
-        }
-        return false;
-    }
-
     private void admit(Member member) {
         admitted.add(member);
         admittedCommands += member.commands;
         member.since = ticks;
-    }
-
-    private synchronized void join(Member member) {
-        busy++;
-        member.joined = true;
-        waiting.remove(member); // A full batch does not wait for its turn.
-        advance();
-    }
-
-    private synchronized void leave(Member member) {
-        busy--;
-        member.joined = false;
-        member.round.idle();
-        roundsChanged();
-        release(member);
-        advance();
     }
 
     private void release(Member member) {
@@ -146,7 +113,7 @@ public final class BusyGroups implements Extension {
             admit(next);
             next.flush.run();
         }
-        dense = busy + waiting.size() >= denseFrom;
+        dense = busy.size() + waiting.size() >= denseFrom;
     }
 
     private synchronized void tick() {
@@ -176,7 +143,6 @@ public final class BusyGroups implements Extension {
     }
 
     private void roundsChanged() {
-        inRound = rounds.isRunning();
         long at = Deadline.earlier(roundTimerAt, rounds.wakeAt());
         if (at != roundTimerAt) {
             roundTimerAt = at;
@@ -200,8 +166,6 @@ public final class BusyGroups implements Extension {
         /** The tick after which it began to wait or was admitted. */
         private long since;
 
-        private boolean joined;
-
         Member(Runnable flush) {
             this.flush = flush;
             this.round = rounds.member(flush);
@@ -214,32 +178,54 @@ public final class BusyGroups implements Extension {
 
         @Override
         public boolean admits(int count) {
-            return BusyGroups.this.admits(this, count);
+            synchronized (BusyGroups.this) {
+                if (admitted.contains(this)) {
+                    return true;
+                }
+                commands = count;
+                if (!isFull()) {
+                    admit(this);
+                } else if (waiting.add(this)) {
+                    since = ticks;
+                    tickIfNeeded();
+                }
+                return admitted.contains(this);
+            }
         }
 
         @Override
         public void join() {
-            BusyGroups.this.join(this);
+            synchronized (BusyGroups.this) {
+                busy.add(this);
+                waiting.remove(this); // A full batch does not wait for its turn.
+                advance();
+            }
         }
 
         @Override
         public void leave() {
-            BusyGroups.this.leave(this);
+            synchronized (BusyGroups.this) {
+                busy.remove(this);
+                round.idle();
+                roundsChanged();
+                release(this);
+                advance();
+            }
         }
 
         @Override
         public boolean isInRound() {
-            return inRound;
+            return rounds.isRunning();
         }
 
         @Override
         public boolean awaitsRound(int count, long now) {
-            if (!inRound) {
+            if (!rounds.isRunning()) {
                 return false;
             }
             synchronized (BusyGroups.this) {
                 boolean waits = round.waits(count, now);
-                if (waits && !joined) {
+                if (waits && !busy.contains(this)) {
                     // It may stop or time out before it sends, and would then never give up its turn.
                     release(this);
                     advance();

@@ -87,21 +87,18 @@ final class ExcessPool {
             if (!waits) {
                 return Deadline.NEVER;
             }
-            List<Claim> admitted = List.of();
-            long next;
-            synchronized (ExcessPool.this) {
+            update(() -> {
                 if (Deadline.due(overdueAt, now)) {
                     overdueAt = Deadline.NEVER;
                     holders.iterator().next().uncount();
-                    admitted = admitWaiting();
                 }
+            });
+            synchronized (ExcessPool.this) {
                 if (waits && overdueAt == Deadline.NEVER) {
                     overdueAt = Deadline.after(now, TIMEOUT_NANOS);
                 }
-                next = waits ? overdueAt : Deadline.NEVER;
+                return waits ? overdueAt : Deadline.NEVER;
             }
-            admitted.forEach(each -> each.wake.run());
-            return next;
         }
 
         void exceeds(long bytes) {
@@ -137,29 +134,27 @@ final class ExcessPool {
             }
         }
 
-        private void change(Runnable update) {
-            List<Claim> admitted;
-            synchronized (ExcessPool.this) {
-                recount(update);
-                admitted = admitWaiting();
-            }
-            admitted.forEach(each -> each.wake.run());
+        private void change(Runnable change) {
+            update(() -> recount(change));
         }
     }
 
-    /** Needs the lock. The caller wakes the returned replicas after releasing it. */
-    private List<Claim> admitWaiting() {
+    /** Makes a change under the lock, and then wakes the replicas for which there is room. */
+    private void update(Runnable change) {
         List<Claim> admitted = new ArrayList<>(0);
-        while (claimed < 2 * claimMax && !waiting.isEmpty()) {
-            Claim next = waiting.remove();
-            next.waits = false;
-            next.recount(() -> next.reserved = Math.max(1, expectedBytes.getAsLong()));
-            admitted.add(next);
+        synchronized (this) {
+            change.run();
+            while (claimed < 2 * claimMax && !waiting.isEmpty()) {
+                Claim next = waiting.remove();
+                next.waits = false;
+                next.recount(() -> next.reserved = Math.max(1, expectedBytes.getAsLong()));
+                admitted.add(next);
+            }
+            full = claimed >= 2 * claimMax;
+            if (!admitted.isEmpty() || waiting.isEmpty()) {
+                overdueAt = Deadline.NEVER;
+            }
         }
-        full = claimed >= 2 * claimMax;
-        if (!admitted.isEmpty() || waiting.isEmpty()) {
-            overdueAt = Deadline.NEVER;
-        }
-        return admitted;
+        admitted.forEach(each -> each.wake.run());
     }
 }

@@ -8,7 +8,11 @@ import java.util.Map;
 /**
  * Limits the bytes of catch-up that all groups of a node have on one connection, so that heartbeats and requests wait
  * about T/5 behind them. Transfers that do not fit take turns. It affects only when a message is sent. Late answers
- * shrink it, but not below what {@link LinkBursts} shows that the link carries.
+ * shrink it, but not below what the link has been shown to carry.
+ *
+ * <p>While the answers are late, it tells a slow peer from a narrow link. The link drains, and then carries an empty
+ * probe and one burst of messages. A slow peer, or the queue of another sender, delays both alike. Only the time that
+ * the burst takes longer than the probe is caused by its bytes.
  *
  * <p>A connection delivers in order, so the answer to any message shows that all earlier ones have left it. A transfer
  * that stops therefore has nothing to release. Thread-safe.
@@ -22,6 +26,8 @@ public final class LinkWindow {
     private static final long BYTES_MAX = 8L << 20;
     /** Limits the growth in one round trip, because a traffic shaper lets a first burst pass at full speed. */
     private static final double GROWTH_MAX = 4;
+    /** Low, because a peer that pauses hides a queue as long as its pause. */
+    private static final double BURST_GROWTH_MAX = 1.6;
     /** After this many T without an arrival, the bandwidth is measured again. */
     private static final int IDLE_TIMEOUTS = 10;
 
@@ -30,9 +36,15 @@ public final class LinkWindow {
 
     private record Turn(long bytes, long expiresAt) {}
 
+    private enum Phase {
+        STREAMING,
+        DRAINING,
+        PROBED,
+        BURSTING
+    }
+
     private final ArrayDeque<Piece> pieces = new ArrayDeque<>();
     private final Map<Object, Turn> waiting = new LinkedHashMap<>();
-    private final LinkBursts bursts = new LinkBursts();
     private long limit = BYTES_MIN;
     private long sent;
     private long arrived;
@@ -45,6 +57,17 @@ public final class LinkWindow {
     private long distanceNanos;
 
     private long timelyAt;
+
+    private Phase phase = Phase.STREAMING;
+    private long probeAt;
+    private boolean probeAnswered;
+    /** The round trip of the last probe that was answered. */
+    private long probeNanos;
+
+    private long burstAt;
+    private long burstEnd;
+    /** How many bytes the link has been shown to carry in T/5. */
+    private long provenBytes;
 
     /** When a transfer that was not admitted must ask again, to keep its place. */
     public static long askAgainAt(long timeout, long now) {
@@ -77,14 +100,20 @@ public final class LinkWindow {
                 ahead += other.getValue().bytes();
             }
         }
-        if (bursts.holdsBack(timeout, now) || (ahead > 0 && ahead + bytes / 2 > limit)) {
+        // A probe leaves ahead of its burst, or they would share a frame.
+        boolean probing = phase == Phase.PROBED && !probeAnswered && now - probeAt < timeout / 100;
+        if (phase == Phase.DRAINING || probing || (ahead > 0 && ahead + bytes / 2 > limit)) {
             waiting.put(transfer, new Turn(bytes, Deadline.after(now, timeout / 2)));
             return 0;
         }
         waiting.remove(transfer);
         sent += bytes;
-        pieces.add(new Piece(sent, bytes, sent - arrived, pieces.isEmpty() && bursts.isStreaming(), now));
-        bursts.sent(sent, now);
+        pieces.add(new Piece(sent, bytes, sent - arrived, pieces.isEmpty() && phase == Phase.STREAMING, now));
+        if (phase == Phase.PROBED) {
+            phase = Phase.BURSTING;
+            burstAt = now;
+        }
+        burstEnd = phase == Phase.BURSTING ? sent : burstEnd;
         return sent;
     }
 
@@ -106,20 +135,25 @@ public final class LinkWindow {
 
     /** Whether a waiting transfer must probe the link at once, because the next burst begins with that. */
     public synchronized boolean awaitsProbe() {
-        return bursts.isDraining() && pieces.isEmpty();
+        return phase == Phase.DRAINING && pieces.isEmpty();
     }
 
     /** Records a probe that is sent now, and returns its position. */
     public synchronized long probed(long now) {
         if (awaitsProbe()) {
-            bursts.probed(now);
+            phase = Phase.PROBED;
+            probeAt = now;
+            probeAnswered = false;
         }
         return sent;
     }
 
     /** Records the answer to the very probe that was sent at this time. */
     public synchronized void probeAnswered(long sentAt, long now) {
-        bursts.probeAnswered(sentAt, now);
+        if (sentAt == probeAt && !probeAnswered) {
+            probeAnswered = true;
+            probeNanos = now - sentAt;
+        }
     }
 
     /** Records the answer to the message or probe at this position. */
@@ -168,11 +202,25 @@ public final class LinkWindow {
         } else if (late) {
             limit = Math.min(limit, fitting);
         }
-        bursts.arrived(piece.end(), piece.queued(), late, timeout, now);
-        if (late && pieces.isEmpty()) {
-            bursts.drained(piece.queued(), trip, timeout);
+        prove(piece, late, timeout, now);
+        limit = Math.max(limit, Math.min(BYTES_MAX, provenBytes));
+    }
+
+    /** An answer ends a burst. Another follows if the answers are still late. */
+    private void prove(Piece piece, boolean late, long timeout, long now) {
+        if (probeAnswered && piece.end() <= burstEnd) {
+            double growth = Math.min(BURST_GROWTH_MAX, timeout / 5.0 / Math.max(1, now - burstAt - probeNanos));
+            provenBytes = Math.max(provenBytes, (long) (piece.queued() * growth));
         }
-        limit = Math.max(limit, Math.min(BYTES_MAX, bursts.provenBytes()));
+        // The estimate falls if the last message on the link took longer than the peer's jitter explains.
+        long added = now - piece.sentAt() - probeNanos;
+        long tolerated = timeout / 5 + probeNanos / 2;
+        if (late && pieces.isEmpty() && added > tolerated) {
+            provenBytes = Math.min(provenBytes, (long) (piece.queued() * ((double) tolerated / added)));
+        }
+        // A trickle needs no wider window.
+        boolean measures = late && (phase != Phase.STREAMING || piece.queued() > PIECE_BYTES_MIN);
+        phase = measures ? Phase.DRAINING : Phase.STREAMING;
     }
 
     /** Forgets the bandwidth, because the connection may be another one. */
@@ -180,6 +228,8 @@ public final class LinkWindow {
         limit = BYTES_MIN;
         shortestNanos = Long.MAX_VALUE;
         distanceNanos = 0;
-        bursts.restart();
+        phase = Phase.STREAMING;
+        burstEnd = 0;
+        provenBytes = 0;
     }
 }

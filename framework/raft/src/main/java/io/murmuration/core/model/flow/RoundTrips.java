@@ -11,25 +11,49 @@ public final class RoundTrips {
     /** The shortest round trip is forgotten after one to two such periods, because routes and quorums change. */
     static final long PERIOD_NANOS = 10_000_000_000L;
 
+    private final int smoothing;
+    private int coldTrips;
     private long smoothed = -1;
-    private long shortest;
-    private long shortestBefore;
+    private long shortest = Long.MAX_VALUE;
+    private long shortestBefore = Long.MAX_VALUE;
     private long periodFrom;
 
+    public RoundTrips() {
+        this(4, 1);
+    }
+
+    /** The average spans about {@code smoothing} trips. Each of the first {@code coldTrips} replaces it. */
+    public RoundTrips(int smoothing, int coldTrips) {
+        this.smoothing = smoothing;
+        this.coldTrips = coldTrips;
+    }
+
     public void add(long sentAt, long now) {
-        long trip = now - sentAt;
-        if (smoothed < 0) {
+        add(now - sentAt, false, now);
+    }
+
+    /**
+     * A trip that is {@code explained} by load is no sign of distance, so it keeps the shortest one from being
+     * forgotten.
+     */
+    public void add(long trip, boolean explained, long now) {
+        long least = explained && smoothed >= 0 ? Math.min(trip, base()) : trip;
+        if (coldTrips > 0) {
+            coldTrips--;
             smoothed = trip;
-            shortest = trip;
-            shortestBefore = trip;
             periodFrom = now;
         } else if (now - periodFrom >= PERIOD_NANOS) {
             shortestBefore = shortest;
-            shortest = trip;
+            shortest = least;
             periodFrom = now;
         }
-        shortest = Math.min(shortest, trip);
-        smoothed += (trip - smoothed) / 4;
+        shortest = Math.min(shortest, least);
+        smoothed += (trip - smoothed) / smoothing;
+    }
+
+    /** The average trip, or -1 before the first. */
+    public long usualNanos() {
+        return smoothed;
     }
 
     /** Whether messages spend most of their time traveling, so that more in flight would not delay each other. */
@@ -42,8 +66,8 @@ public final class RoundTrips {
         return base() >= DISTANT_NANOS;
     }
 
-    long base() {
-        return Math.min(shortest, shortestBefore);
+    public long base() {
+        return smoothed < 0 ? 0 : Math.min(shortest, shortestBefore);
     }
 
     long queueing() {
