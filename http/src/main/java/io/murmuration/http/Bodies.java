@@ -132,10 +132,10 @@ final class Bodies {
         void growTo(long size) {
             if (size > counted) {
                 long more = Math.max(size - counted, BodyBudget.SMALL_BYTES);
-                budget.reserve(COPIES * more, exchange.waits());
+                budget.reserve(COPIES * more);
                 counted += more;
                 exchange.bodyBytes().addAndGet(COPIES * more);
-                var unused = exchange.finished().thenRun(() -> budget.release(COPIES * more, exchange.waits()));
+                var unused = exchange.finished().thenRun(() -> budget.release(COPIES * more));
             }
         }
     }

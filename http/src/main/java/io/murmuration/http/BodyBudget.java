@@ -63,9 +63,6 @@ final class BodyBudget implements Extension {
     private final EventCache events;
     private long held;
 
-    /** The part of {@link #held} that belongs to requests which wait. */
-    private long waiting;
-
     /** The request bodies whose shard is known, and those among them that wait. */
     private final FairShare bodies = new FairShare(FairShare.ANY_GROUPS, true);
 
@@ -108,16 +105,13 @@ final class BodyBudget implements Extension {
         return ID.get(system);
     }
 
-    /**
-     * Counts bytes until {@link #release}, or throws a {@link Refusal}. A command that waits must leave room for those
-     * that end its wait.
-     */
-    synchronized void reserve(long bytes, boolean waits) {
-        if (waits && waiting > 0 && waiting + bytes > bytesMax() / 2) {
+    /** Counts bytes until {@link #release}, or throws a {@link Refusal}. */
+    synchronized void reserve(long bytes) {
+        evict(bytes, bytesMax(), Outgoing::isStalled);
+        if (!fits(bytes, bytesMax())) {
             throw refusal();
         }
-        take(bytes);
-        waiting += waits ? bytes : 0;
+        count(bytes);
     }
 
     /** Completes when the bodies that are being sent now have left, or have been dropped. */
@@ -127,12 +121,14 @@ final class BodyBudget implements Extension {
                 .thenRunAsync(() -> {});
     }
 
-    synchronized void release(long bytes, boolean waits) {
+    synchronized void release(long bytes) {
         count(-bytes);
-        waiting -= waits ? bytes : 0;
     }
 
-    /** Counts a reserved body toward the share of its shard until {@link #unassign}, or throws a {@link Refusal}. */
+    /**
+     * Counts a reserved body toward the share of its shard until {@link #unassign}, or throws a {@link Refusal}.
+     * Commands that wait leave half of the budget to those that end their wait.
+     */
     void assign(Object request, Object shard, long bytes, boolean waits) {
         long now = clock.getAsLong();
         if (!bodies.take(request, shard, bytes, bytesMax(), now)
@@ -185,7 +181,7 @@ final class BodyBudget implements Extension {
                     evict(content.bytes.length, 2 * bytesMax(), any -> true);
                     count(content.bytes.length);
                 } else {
-                    take(content.bytes.length);
+                    reserve(content.bytes.length);
                 }
                 contents.put(content.key, content);
             }
@@ -198,14 +194,6 @@ final class BodyBudget implements Extension {
         content.readers++;
         sending.add(outgoing);
         return outgoing;
-    }
-
-    private void take(long bytes) {
-        evict(bytes, bytesMax(), Outgoing::isStalled);
-        if (!fits(bytes, bytesMax())) {
-            throw refusal();
-        }
-        count(bytes);
     }
 
     private Refusal refusal() {

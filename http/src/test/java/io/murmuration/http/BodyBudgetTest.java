@@ -66,7 +66,7 @@ final class BodyBudgetTest {
         answer("third", BODY);
 
         assertThatThrownBy(() -> answer("fourth", BODY)).isInstanceOf(Refusal.class);
-        assertThatThrownBy(() -> budget.reserve(1, false)).isInstanceOf(Refusal.class);
+        assertThatThrownBy(() -> budget.reserve(1)).isInstanceOf(Refusal.class);
         assertThat(aborted).containsExactly("stalled");
         assertThatThrownBy(stalled::next).hasMessageContaining("does not read");
         assertThat(answer("small", BodyBudget.SMALL_BYTES).next().size()).isEqualTo(BodyBudget.SMALL_BYTES);
@@ -87,7 +87,7 @@ final class BodyBudgetTest {
 
     @Test
     void requestsThatFillTheBudgetCostNoReplyItsConnection() {
-        budget.reserve(2 * BODY, false);
+        budget.reserve(2 * BODY);
 
         budget.force(new byte[BODY], connection("first"));
         budget.force(new byte[BODY], connection("second"));
@@ -139,12 +139,12 @@ final class BodyBudgetTest {
     void theBodiesOfOneShardLeaveRoomForThoseOfAnother() {
         long body = budget.bytesMax() / 16;
         for (int held = 0; held < 12; held++) {
-            budget.reserve(body, false);
+            budget.reserve(body);
             budget.assign(held, "stopped", body, false);
         }
         assertThatThrownBy(() -> budget.assign(12, "stopped", body, false)).isInstanceOf(Refusal.class);
 
-        budget.reserve(body, true);
+        budget.reserve(body);
         budget.assign(13, "healthy", body, true);
         budget.unassign(0);
         budget.unassign(1);
@@ -153,9 +153,10 @@ final class BodyBudgetTest {
 
     @Test
     void waitingCommandsLeaveHalfOfTheBudget() {
-        budget.reserve(BODY, true);
+        budget.assign(1, "one", BODY, true);
 
-        assertThatThrownBy(() -> budget.reserve(1, true)).isInstanceOf(Refusal.class);
-        budget.reserve(BODY, false);
+        assertThatThrownBy(() -> budget.assign(2, "another", 1, true)).isInstanceOf(Refusal.class);
+        budget.unassign(2);
+        budget.assign(3, "another", BODY, false);
     }
 }

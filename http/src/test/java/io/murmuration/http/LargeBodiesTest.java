@@ -93,7 +93,7 @@ final class LargeBodiesTest {
     void aFullBudgetRefusesLargeRequestsAndAnswersButNoReply() throws IOException {
         write(LARGE);
         awaitEmptyBudget();
-        BUDGET.reserve(EVERYTHING, false);
+        BUDGET.reserve(EVERYTHING);
         try {
             assertThat(write(LARGE + 1)).isEqualTo(FULL);
             assertThat(writeChunked(LARGE + 2)).isEqualTo(FULL);
@@ -102,7 +102,7 @@ final class LargeBodiesTest {
             assertThat(write("small")).isEqualTo("200 \"" + LARGE + "\"");
             assertThat(Wire.get(port, "/repeated?times=1").summary()).isEqualTo("200 \"small\"");
         } finally {
-            BUDGET.release(EVERYTHING, false);
+            BUDGET.release(EVERYTHING);
         }
     }
 
@@ -112,12 +112,12 @@ final class LargeBodiesTest {
         try (Wire stream = new Wire(port)) {
             stream.send("GET", "/repeated/events?times=50000", "").receive();
             assertThat(nextData(stream)).isEqualTo("a".repeat(50_000));
-            BUDGET.reserve(EVERYTHING, false);
+            BUDGET.reserve(EVERYTHING);
             try {
                 write("b");
                 assertThat(stream.event()).isEqualTo(":\n\n");
             } finally {
-                BUDGET.release(EVERYTHING, false);
+                BUDGET.release(EVERYTHING);
             }
 
             assertThat(nextData(stream)).isEqualTo("b".repeat(50_000));

@@ -147,7 +147,7 @@ final class ServiceFeedTest {
         long everything = 4 * budget.bytesMax();
         try (Wire stream = new Wire(server.port())) {
             stream.send("GET", NEWEST, "").receive();
-            budget.reserve(everything, false);
+            budget.reserve(everything);
             try {
                 DIARIES.write(0, 1, 5_000);
                 DIARIES.write(0, 1, 20_000);
@@ -156,7 +156,7 @@ final class ServiceFeedTest {
                         .until(() -> stream.event().contains("xxx"));
                 assertThat(stream.event()).isEqualTo(":\n\n");
             } finally {
-                budget.release(everything, false);
+                budget.release(everything);
             }
             await().atMost(Duration.ofSeconds(30))
                     .pollInSameThread()

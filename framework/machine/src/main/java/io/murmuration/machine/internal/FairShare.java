@@ -9,7 +9,7 @@ import java.util.Set;
 /**
  * Divides slots or bytes among groups, so that those which do not answer cannot take them all. Any group may use all
  * but a reserve. In the reserve, a group gets its first request, and further ones only while it leaves as much as it
- * holds, and a slot for each idle group. The caller enforces the limit itself. Thread-safe.
+ * holds, and a slot for each idle group. A lone request may have any size. Thread-safe.
  */
 public final class FairShare {
     /** A group with a request of this age gets nothing of the reserve, unless its requests are meant to last. */
@@ -42,7 +42,7 @@ public final class FairShare {
     public static boolean admits(long max, long left, long own, int groups, int idle) {
         long firstSlots = Math.min(groups == ANY_GROUPS ? max : groups - 1, (3 * max + 15) / 16);
         long reserve = groups == 1 ? 0 : Math.max(max / 8, firstSlots + max / 16);
-        return own == 0 || left >= Math.min(reserve, own + Math.min(idle, firstSlots));
+        return left >= (own == 0 ? 0 : Math.min(reserve, own + Math.min(idle, firstSlots)));
     }
 
     /** Counts a request toward this group instead of its former one. Returns false if the group has its share. */
@@ -52,13 +52,13 @@ public final class FairShare {
             return true;
         }
         release(request);
-        Holder holder = holders.computeIfAbsent(group, first -> new Holder());
-        boolean slow = !lasting
-                && holder.own > 0
-                && now - holder.parts.iterator().next().takenAt() >= SLOW_NANOS;
-        if (!admits(max, max - held - amount, slow ? max : holder.own, groups, Math.max(0, groups - holders.size()))) {
+        Holder holder = holders.getOrDefault(group, new Holder());
+        boolean slow = !lasting && holder.own > 0 && now - holder.parts.iterator().next().takenAt() >= SLOW_NANOS;
+        int idle = Math.max(0, groups - holders.size());
+        if (held > 0 && !admits(max, max - held - amount, slow ? max : holder.own, groups, idle)) {
             return false;
         }
+        holders.put(group, holder);
         Part part = new Part(request, group, amount, now);
         parts.put(request, part);
         holder.parts.add(part);

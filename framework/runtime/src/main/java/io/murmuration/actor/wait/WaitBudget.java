@@ -55,8 +55,7 @@ public final class WaitBudget {
 
     /** Admits a waiter of a group that has {@code own} already, on a node with this many groups. */
     boolean admit(int own, int groups) {
-        IntPredicate fits = count ->
-                count < waitersMax && FairShare.admits(waitersMax, waitersMax - count - 1, own, groups, groups - 1);
+        IntPredicate fits = count -> FairShare.admits(waitersMax, waitersMax - count - 1, own, groups, groups - 1);
         return fits.test(waiters.getAndUpdate(count -> fits.test(count) ? count + 1 : count));
     }
 
