@@ -39,8 +39,10 @@ final class Gathering {
     private final Runnable timer = this::onTimer;
     private final LongSupplier clock;
 
-    /** When the latest request was made. */
+    /** When the latest request was made, and the first one of the gathering. */
     private volatile long askedAt;
+
+    private volatile long firstAskedAt;
 
     /** The timers of the gathering in progress, or null. */
     private volatile @Nullable ShortTimers timers;
@@ -100,6 +102,9 @@ final class Gathering {
     /** Counts a request that is already in the inbox, and returns whether it waits for more. */
     boolean holds(long requestedAt) {
         askedAt = requestedAt;
+        if (awaited.get() == expected) {
+            firstAskedAt = requestedAt;
+        }
         return awaited.get() > 0 && awaited.decrementAndGet() > 0;
     }
 
@@ -107,24 +112,19 @@ final class Gathering {
      * Ends the gathering if it is complete or overdue. Called before the inbox is read, so that no request stays
      * behind.
      */
-    End end() {
+    void end() {
         if (timers == null || (awaited.get() > 0 && !expired && !isOverdue())) {
-            return End.NONE;
+            return;
         }
         timers.cancel(timer);
         timers = null;
-        return awaited.getAndSet(0) > 0 ? End.OVERDUE : End.COMPLETE;
-    }
-
-    enum End {
-        NONE,
-        COMPLETE,
-        OVERDUE
-    }
-
-    /** Records for how long the gathering that has just ended held the first of its requests. */
-    void held(int requests, long nanos) {
-        if (nanos > Math.max(BURST_NANOS + requests * BURST_NANOS_EACH, roundNanos / 2)) {
+        int missing = Math.max(0, awaited.getAndSet(0));
+        int requests = expected - missing;
+        if (requests == 0) {
+            return;
+        }
+        long heldNanos = (missing == 0 ? askedAt : clock.getAsLong()) - firstAskedAt;
+        if (heldNanos > Math.max(BURST_NANOS + requests * BURST_NANOS_EACH, roundNanos / 2)) {
             penalty = Math.min(2 * penalty + 1, SKIPS_MAX);
             skips = penalty;
         } else {

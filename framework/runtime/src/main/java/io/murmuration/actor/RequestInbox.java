@@ -24,7 +24,6 @@ public final class RequestInbox {
     private final Queue<Asked> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean notified = new AtomicBoolean();
     private final Gathering gathering;
-    private final LongSupplier clock;
     private final long bytesMax;
     private final AtomicLong bytes = new AtomicLong();
 
@@ -39,7 +38,6 @@ public final class RequestInbox {
     }
 
     RequestInbox(Consumer<GatewayMessage> gateway, long bytesMax, LongSupplier clock) {
-        this.clock = clock;
         this.gathering = new Gathering(this::notifyGateway, clock);
         this.gateway = gateway;
         this.bytesMax = bytesMax;
@@ -99,20 +97,14 @@ public final class RequestInbox {
      */
     public void read(Consumer<Asked> reader) {
         notified.set(false);
-        Gathering.End end = gathering.end();
+        gathering.end();
         int read = 0;
         long size = 0;
-        long firstAt = 0;
-        long lastAt = 0;
         for (Asked next = waiting.peek(); next != null && read < READ_MAX; next = waiting.peek()) {
             reader.accept(next);
             waiting.remove();
             size += size(next);
-            lastAt = next.askedAt();
-            firstAt = read++ == 0 ? lastAt : firstAt;
-        }
-        if (end != Gathering.End.NONE && read > 0) {
-            gathering.held(read, (end == Gathering.End.COMPLETE ? lastAt : clock.getAsLong()) - firstAt);
+            read++;
         }
         bytes.addAndGet(-size);
         if (!waiting.isEmpty()) {

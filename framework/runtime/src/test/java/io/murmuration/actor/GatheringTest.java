@@ -163,7 +163,7 @@ final class GatheringTest {
         Semaphore released = new Semaphore(0);
         List<Gathering> self = new ArrayList<>();
         Runnable read = () -> {
-            Gathering.End unused = self.get(0).end();
+            self.get(0).end();
             released.release(arrived.getAndSet(0));
         };
         Gathering gathering = new Gathering(() -> loop.execute(read), System::nanoTime);

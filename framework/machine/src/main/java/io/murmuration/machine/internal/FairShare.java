@@ -3,7 +3,6 @@ package io.murmuration.machine.internal;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -18,7 +17,7 @@ public final class FairShare {
     /** For a number of groups that is not known. The reserve is then a quarter. */
     public static final int ANY_GROUPS = 0;
 
-    private record Part(Object request, Object group, long amount, long takenAt) {}
+    private record Part(Object request, Object group, Holder holder, long amount, long takenAt) {}
 
     /** What one group holds, oldest first. */
     private static final class Holder {
@@ -53,13 +52,15 @@ public final class FairShare {
         }
         release(request);
         Holder holder = holders.getOrDefault(group, new Holder());
-        boolean slow = !lasting && holder.own > 0 && now - holder.parts.iterator().next().takenAt() >= SLOW_NANOS;
+        boolean slow = !lasting
+                && holder.own > 0
+                && now - holder.parts.iterator().next().takenAt() >= SLOW_NANOS;
         int idle = Math.max(0, groups - holders.size());
         if (held > 0 && !admits(max, max - held - amount, slow ? max : holder.own, groups, idle)) {
             return false;
         }
         holders.put(group, holder);
-        Part part = new Part(request, group, amount, now);
+        Part part = new Part(request, group, holder, amount, now);
         parts.put(request, part);
         holder.parts.add(part);
         holder.own += amount;
@@ -71,11 +72,10 @@ public final class FairShare {
     public synchronized void release(Object request) {
         Part part = parts.remove(request);
         if (part != null) {
-            Holder holder = Objects.requireNonNull(holders.get(part.group()));
-            holder.parts.remove(part);
-            holder.own -= part.amount();
+            part.holder().parts.remove(part);
+            part.holder().own -= part.amount();
             held -= part.amount();
-            if (holder.own == 0) {
+            if (part.holder().own == 0) {
                 holders.remove(part.group());
             }
         }

@@ -76,15 +76,12 @@ final class CommandTracker {
         long lowest = backlog.lowestOr(nextSequence);
         // The limit may equal that of a command, which does not count its source.
         boolean alone = backlog.isEmpty() && SourcedCommand.hasSource(command);
-        if (backlog.bytes() + command.size() > settings.bytesMax() && !alone) {
+        boolean large = backlog.bytes() + command.size() > settings.bytesMax() && !alone;
+        if (large || nextSequence - lowest > AHEAD_MAX) {
             Duration after = settings.retryAfter(overloads);
-            String sentence = ErrorMessages.tooManyBytes(settings.group(), backlog.bytes(), settings.bytesMax(), after);
-            out.add(new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after));
-            return;
-        }
-        if (nextSequence - lowest > AHEAD_MAX) {
-            Duration after = settings.retryAfter(overloads);
-            String sentence = ErrorMessages.tooManySequenceNumbers(settings.group(), lowest, AHEAD_MAX, after);
+            String sentence = large
+                    ? ErrorMessages.tooManyBytes(settings.group(), backlog.bytes(), settings.bytesMax(), after)
+                    : ErrorMessages.tooManySequenceNumbers(settings.group(), lowest, AHEAD_MAX, after);
             out.add(new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after));
             return;
         }

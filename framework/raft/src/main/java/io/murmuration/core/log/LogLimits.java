@@ -180,16 +180,10 @@ final class LogLimits {
     private LogView.Usage usage(long added, long diskLimit) {
         LogTail tail = state.tail();
         long snapshot = Math.min(state.prefix().index(), state.applied());
-        long settled = Math.min(
-                mayOutgrowHeap() ? state.applied() : snapshot,
-                state.durability().durable());
+        long done = Math.min(state.applied(), state.durability().durable());
+        long settled = mayOutgrowHeap() ? done : Math.min(snapshot, done);
         return new LogView.Usage(tail.bytesAfter(settled) + added, bytesMax(), heapLimit())
-                .orFuller(new LogView.Usage(
-                        tail.bytesAfter(Math.min(
-                                        state.applied(), state.durability().durable()))
-                                + added,
-                        waitingBytesMax(),
-                        heapLimit()))
+                .orFuller(new LogView.Usage(tail.bytesAfter(done) + added, waitingBytesMax(), heapLimit()))
                 .orFuller(new LogView.Usage(tail.bytesAfter(snapshot) + added, diskLimit, LogView.Limit.DISK))
                 .orFuller(new LogView.Usage(tail.indexBytesAfter(snapshot), indexBytesMax(), heapLimit()));
     }

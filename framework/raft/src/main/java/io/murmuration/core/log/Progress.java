@@ -8,7 +8,6 @@ import io.murmuration.core.model.flow.Pipeline;
 import io.murmuration.core.model.flow.RoundTrips;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +70,6 @@ final class Progress {
     private long commitNotificationDueAt = Deadline.NEVER;
     private boolean reported;
     private final Refill refill = new Refill();
-    private long pulledAt;
 
     /** When it last made progress. */
     private long lastProgressAt;
@@ -203,16 +201,12 @@ final class Progress {
         return refill.snapshot() > 0;
     }
 
-    /** Marks it as a member. */
-    void stays() {
-        removalIndex = 0;
-    }
-
     /**
-     * Marks it as removed by the configuration at this index. It gets the log until it knows that this is committed.
+     * Marks it as removed by the configuration at this index, or as a member if that is 0. It gets the log until it
+     * knows that its removal is committed.
      */
-    void leaves(long index) {
-        removalIndex = removalIndex == 0 ? index : removalIndex;
+    void removedAt(long index) {
+        removalIndex = removalIndex == 0 || index == 0 ? index : removalIndex;
     }
 
     boolean leaving() {
@@ -380,14 +374,9 @@ final class Progress {
 
     private void slideWindow(long answered, @Nullable Flight asked, long timeout, long now) {
         long before = bytes;
-        Iterator<Flight> each = flights.iterator();
-        while (each.hasNext()) {
-            Flight flight = each.next();
-            if (flight.sequence() <= answered && flight.last() <= match) {
-                bytes -= flight.bytes();
-                each.remove();
-            }
-        }
+        flights.removeIf(flight -> flight.sequence() <= answered && flight.last() <= match);
+        bytes = 0;
+        flights.forEach(flight -> bytes += flight.bytes());
         roomBytes = Math.min(DISTANT_BYTES_MAX, roomBytes + (before - bytes) / 8);
         next = Math.max(next, match + 1);
         // Heartbeats share the link, and so may a hundred groups. The window grows only while it is used and drains
@@ -446,7 +435,6 @@ final class Progress {
         heard(now);
         lastProgressAt = now;
         refill.pulled(snapshot, last, now);
-        pulledAt = now;
     }
 
     /**
@@ -455,7 +443,7 @@ final class Progress {
      */
     long pin(long timeout, long now) {
         long pulled = refill.snapshot();
-        long sign = state == State.SNAPSHOTTING ? pulledAt : heardAt;
+        long sign = state == State.SNAPSHOTTING ? lastProgressAt : heardAt;
         boolean waitedFor = pulled > 0 && state != State.DAMAGED && now - sign < timeout;
         // A repeated offer can make it pull a newer snapshot after it has installed one and is being sent entries.
         long probed = flights.isEmpty() ? next - 1 : flights.element().previous();

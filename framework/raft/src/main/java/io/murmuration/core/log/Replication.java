@@ -112,11 +112,7 @@ final class Replication {
         members.everyone().forEach(peer -> names.add(peer.node()));
         followers.keySet().removeIf(peer -> !members.contains(peer) && names.contains(peer.node()));
         for (Progress progress : followers.values()) {
-            if (members.contains(progress.peer())) {
-                progress.stays();
-            } else {
-                progress.leaves(state.membersIndex());
-            }
+            progress.removedAt(members.contains(progress.peer()) ? 0 : state.membersIndex());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.murmuration.actor.wait;
 
+import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.internal.FairShare;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
@@ -18,8 +19,7 @@ public final class WaitBudget {
     private final AtomicInteger waiters;
 
     // Guarded by this.
-    private boolean charged;
-    private long paidUntil;
+    private long paidUntil = Deadline.NEVER;
 
     /**
      * Creates the budget.
@@ -66,8 +66,7 @@ public final class WaitBudget {
     /** Returns when the group that has used this much time may continue. */
     synchronized long charge(long costNanos, long pauseMaxNanos, long now) {
         long earliest = now - BURST_NANOS;
-        long from = charged && paidUntil - earliest > 0 ? paidUntil : earliest;
-        charged = true;
+        long from = paidUntil != Deadline.NEVER && paidUntil - earliest > 0 ? paidUntil : earliest;
         paidUntil = from + Math.min(costNanos * 100 / cpuPercent, pauseMaxNanos);
         return paidUntil;
     }

@@ -191,7 +191,7 @@ final class LargeEntryTest {
 
     @Test
     void aLeaderReadsAndSendsNothingWhileAnotherGroupHasTheTurn() {
-        assertThat(l.links.largeEntriesTo("a").admit(this, 16 << 20, group.now + 5 * T, group.now))
+        assertThat(l.links.largeEntriesTo("a").join(this, 16 << 20, 0, group.now + 5 * T, group.now))
                 .isTrue();
         List<byte[]> results = group.propose(l, 10, LARGE);
         group.runFor(4 * T);
@@ -199,7 +199,7 @@ final class LargeEntryTest {
         assertThat(l.log.chargedBytes()).isLessThan(HEAP_BYTES);
 
         assertSettles(group, results);
-        assertThat(l.links.largeEntriesTo("a").admit(this, 16 << 20, group.now, group.now))
+        assertThat(l.links.largeEntriesTo("a").join(this, 16 << 20, 0, group.now, group.now))
                 .isTrue();
     }
 
@@ -207,7 +207,7 @@ final class LargeEntryTest {
     void aStartingReplicaReadsNoLargeEntryWhileAnotherGroupHasTheTurn() {
         List<byte[]> results = group.propose(l, 10, LARGE);
         group.runFor(3 * T);
-        assertThat(a.links.applying().admit(this, 16 << 20, group.now + 2 * T, group.now))
+        assertThat(a.links.applying().join(this, 16 << 20, 0, group.now + 2 * T, group.now))
                 .isTrue();
         a.restart();
         group.runFor(T);
@@ -215,7 +215,7 @@ final class LargeEntryTest {
         assertThat(a.readBytes).isLessThan(LARGE);
 
         assertSettles(group, results);
-        assertThat(a.links.applying().admit(this, 16 << 20, group.now, group.now))
+        assertThat(a.links.applying().join(this, 16 << 20, 0, group.now, group.now))
                 .isTrue();
     }
 

@@ -2,8 +2,6 @@ package io.murmuration.core.model.flow;
 
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * Limits the bytes of catch-up that all groups of a node have on one connection, so that heartbeats and requests wait
@@ -34,8 +32,6 @@ public final class LinkWindow {
     /** A message on the link. {@code queued} counts it and the bytes before it when it was sent. */
     private record Piece(long end, long bytes, long queued, boolean alone, long sentAt) {}
 
-    private record Turn(long bytes, long expiresAt) {}
-
     private enum Phase {
         STREAMING,
         DRAINING,
@@ -44,7 +40,7 @@ public final class LinkWindow {
     }
 
     private final ArrayDeque<Piece> pieces = new ArrayDeque<>();
-    private final Map<Object, Turn> waiting = new LinkedHashMap<>();
+    private final WaitingLine waiting = new WaitingLine();
     private long limit = BYTES_MIN;
     private long sent;
     private long arrived;
@@ -89,24 +85,15 @@ public final class LinkWindow {
      * @return the position after the message, or 0 if it must wait
      */
     public synchronized long admit(Object transfer, long bytes, long timeout, long now) {
-        long ahead = sent - arrived;
-        for (var each = waiting.entrySet().iterator(); each.hasNext() && ahead <= limit; ) {
-            Map.Entry<Object, Turn> other = each.next();
-            if (other.getKey().equals(transfer)) {
-                break;
-            } else if (Deadline.due(other.getValue().expiresAt(), now)) {
-                each.remove();
-            } else {
-                ahead += other.getValue().bytes();
-            }
-        }
+        long room = limit - (sent - arrived) - bytes / 2;
+        long aheadMax = sent == arrived ? Math.max(0, room) : room;
+        boolean fits = waiting.join(transfer, bytes, aheadMax, Deadline.after(now, timeout / 2), now);
         // A probe leaves ahead of its burst, or they would share a frame.
         boolean probing = phase == Phase.PROBED && !probeAnswered && now - probeAt < timeout / 100;
-        if (phase == Phase.DRAINING || probing || (ahead > 0 && ahead + bytes / 2 > limit)) {
-            waiting.put(transfer, new Turn(bytes, Deadline.after(now, timeout / 2)));
+        if (phase == Phase.DRAINING || probing || !fits) {
             return 0;
         }
-        waiting.remove(transfer);
+        waiting.leave(transfer);
         sent += bytes;
         pieces.add(new Piece(sent, bytes, sent - arrived, pieces.isEmpty() && phase == Phase.STREAMING, now));
         if (phase == Phase.PROBED) {
@@ -119,18 +106,12 @@ public final class LinkWindow {
 
     /** Gives up a place in the line. */
     public synchronized void leave(Object transfer) {
-        waiting.remove(transfer);
+        waiting.leave(transfer);
     }
 
     /** Whether this transfer is next in line. It must then probe the link, whose messages may never be answered. */
     public synchronized boolean isNext(Object transfer, long now) {
-        for (var each = waiting.entrySet().iterator(); each.hasNext(); each.remove()) {
-            Map.Entry<Object, Turn> first = each.next();
-            if (!Deadline.due(first.getValue().expiresAt(), now)) {
-                return first.getKey().equals(transfer);
-            }
-        }
-        return false;
+        return waiting.isWithin(transfer, 0, now);
     }
 
     /** Whether a waiting transfer must probe the link at once, because the next burst begins with that. */

@@ -1,19 +1,19 @@
 package io.murmuration.core.model.time;
 
-import io.murmuration.core.model.flow.LargeEntryLine;
 import io.murmuration.core.model.flow.LinkWindow;
+import io.murmuration.core.model.flow.WaitingLine;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The {@link LinkWindow}s, {@link LargeEntryLine}s, {@link CatchUps} and {@link Fitness} that the groups of one node
+ * The {@link LinkWindow}s, {@link WaitingLine}s, {@link CatchUps} and {@link Fitness} that the groups of one node
  * share. It belongs to flow control, but released signatures name it in this package. Thread-safe.
  */
 public final class LinkWindows {
     private final Map<String, LinkWindow> entries = new HashMap<>();
     private final Map<String, LinkWindow> snapshots = new HashMap<>();
-    private final Map<String, LargeEntryLine> largeEntries = new HashMap<>();
-    private final LargeEntryLine applying = new LargeEntryLine();
+    private final Map<String, WaitingLine> largeEntries = new HashMap<>();
+    private final WaitingLine applying = new WaitingLine();
     private final CatchUps catchUps = new CatchUps();
     private final Fitness fitness = new Fitness();
     private final int pieceBytesMax;
@@ -34,12 +34,12 @@ public final class LinkWindows {
     }
 
     /** The line of the entries that this node sends to another in pieces. */
-    public synchronized LargeEntryLine largeEntriesTo(String node) {
-        return largeEntries.computeIfAbsent(node, first -> new LargeEntryLine());
+    public synchronized WaitingLine largeEntriesTo(String node) {
+        return largeEntries.computeIfAbsent(node, first -> new WaitingLine());
     }
 
     /** The line of the large entries that this node's Machines apply. */
-    public LargeEntryLine applying() {
+    public WaitingLine applying() {
         return applying;
     }
 

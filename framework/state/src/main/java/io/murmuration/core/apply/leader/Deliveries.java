@@ -49,7 +49,7 @@ final class Deliveries {
     /** Null if the state machine has no relayed effects. */
     private final @Nullable Codec codec;
 
-    private final Receivers<Head> receivers;
+    private Receivers<Head> receivers;
     private final Map<String, Head> heads = new HashMap<>();
     private final ArrayDeque<Head> fresh = new ArrayDeque<>(0);
     private final PriorityQueue<Head> retries =
@@ -174,7 +174,7 @@ final class Deliveries {
         withoutSlot.clear();
         withoutMemory.clear();
         retries.clear();
-        receivers.clear();
+        receivers = new Receivers<>(limits, Head::fits);
         failing.clear();
         runningRetries = 0;
     }

@@ -111,8 +111,7 @@ final class Receivers<E> {
 
     /** An attempt has succeeded, or has failed for a reason of its own. */
     void answered(String name) {
-        Receiver receiver = ended(name);
-        receiver.pauses = 0;
+        ended(name).pauses = 0;
     }
 
     /** An attempt has found its receiver unavailable. The effect waits behind the others. */
@@ -163,12 +162,5 @@ final class Receivers<E> {
 
     long wakeAt() {
         return waits.isEmpty() ? Deadline.NEVER : waits.element().until();
-    }
-
-    void clear() {
-        byName.clear();
-        changed.clear();
-        waits.clear();
-        running = 0;
     }
 }

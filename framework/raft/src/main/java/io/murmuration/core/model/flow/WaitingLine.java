@@ -5,21 +5,24 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Bounds the large entries that all groups of a node hold for one purpose. The first in line may have any size. A place
- * expires unless it is renewed, so a group that stops or hangs holds the others up only briefly. Thread-safe.
+ * Lets the groups of a node take turns with a number of bytes. A place expires unless it is renewed, so a group that
+ * stops or hangs holds the others up only briefly. Thread-safe.
  */
-public final class LargeEntryLine {
-    private static final long BYTES_MAX = 8L << 20;
-
+public final class WaitingLine {
     private record Place(long bytes, long expiresAt) {}
 
     private final Map<Object, Place> places = new LinkedHashMap<>();
 
-    /** Takes or renews a place, and returns whether the entry fits beside those before it. */
-    public synchronized boolean admit(Object owner, long bytes, long expiresAt, long now) {
+    /** Takes or renews a place, and returns whether at most {@code aheadMax} bytes are before it. */
+    public synchronized boolean join(Object owner, long bytes, long aheadMax, long expiresAt, long now) {
         places.put(owner, new Place(bytes, expiresAt));
+        return isWithin(owner, aheadMax, now);
+    }
+
+    /** Whether the owner has a place with at most {@code aheadMax} bytes before it. */
+    synchronized boolean isWithin(Object owner, long aheadMax, long now) {
         long ahead = 0;
-        for (var each = places.entrySet().iterator(); ahead == 0 || ahead + bytes <= BYTES_MAX; ) {
+        for (var each = places.entrySet().iterator(); each.hasNext() && ahead <= aheadMax; ) {
             Map.Entry<Object, Place> next = each.next();
             if (next.getKey().equals(owner)) {
                 return true;
@@ -30,6 +33,10 @@ public final class LargeEntryLine {
             }
         }
         return false;
+    }
+
+    synchronized int size() {
+        return places.size();
     }
 
     /** Gives up a place. */
