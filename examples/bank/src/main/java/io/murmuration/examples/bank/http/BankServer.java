@@ -106,8 +106,8 @@ public final class BankServer {
     static Function<HttpRequest, CompletionStage<HttpResponse>> limited(
             ActorSystem<?> system, int max, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         Semaphore free = new Semaphore(max);
-        HttpResponse refusal = Problem.of(
-                        429, "overloaded", "Overloaded", "This node has " + max + " requests in flight. Retry later.")
+        HttpResponse refusal = Problem.overloaded(
+                        "This node has " + max + " requests in flight. Retry later.", Duration.ofSeconds(1))
                 .response()
                 .addHeader(HttpHeader.parse("Connection", "close"));
         return request -> free.tryAcquire()

@@ -44,8 +44,8 @@ final class Failures {
         if (failure instanceof NotAppliedException.Rejected rejected) {
             return Refusal.of(rejected).map(Failures::refused).orElseGet(() -> unknownReason(rejected));
         }
-        if (failure instanceof NotAppliedException.Overloaded) {
-            return Problem.of(429, "overloaded", "Overloaded", message(failure));
+        if (failure instanceof NotAppliedException.Overloaded overloaded) {
+            return Problem.overloaded(message(failure), overloaded.retryAfter());
         }
         if (failure instanceof NotAppliedException.TooLarge) {
             return Problem.of(413, "too-large", "Command too large", message(failure));
@@ -71,11 +71,11 @@ final class Failures {
             case BALANCE_OVERFLOW -> "The balance would have exceeded " + Long.MAX_VALUE + " cents.";
             case IDEMPOTENCY_CONFLICT -> "The Idempotency-Key was used for another payment; use a new one.";
         };
-        return new Problem(status, at.refusal().code(), at.refusal().title(), detail, null, at.index());
+        return new Problem(status, at.refusal().code(), at.refusal().title(), detail, null, at.index(), 0);
     }
 
     private static Problem unknownReason(NotAppliedException.Rejected rejected) {
-        return new Problem(409, "rejected", "Rejected", message(rejected), null, rejected.index());
+        return new Problem(409, "rejected", "Rejected", message(rejected), null, rejected.index(), 0);
     }
 
     private static String message(Throwable failure) {

@@ -3,6 +3,7 @@ package io.murmuration.examples.bank.http;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.examples.bank.ledger.Names;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param detail the specific cause and the remedy
  * @param field the invalid part of the request, or null
  * @param index the log index at which the ledger refused the request, or null
+ * @param retrySeconds how long the caller should wait before it retries, or 0 to send no Retry-After
  */
 public record Problem(
         int status,
@@ -29,19 +31,26 @@ public record Problem(
         String title,
         String detail,
         @Nullable String field,
-        @Nullable Long index) {
+        @Nullable Long index,
+        long retrySeconds) {
     private static final String TYPE = "urn:murmuration:bank:";
     private static final ContentType CONTENT_TYPE =
             ContentTypes.create(MediaTypes.applicationWithFixedCharset("problem+json", HttpCharsets.UTF_8));
 
     /** Creates a problem without a field or an index. */
     public static Problem of(int status, String code, String title, String detail) {
-        return new Problem(status, code, title, detail, null, null);
+        return new Problem(status, code, title, detail, null, null, 0);
+    }
+
+    /** A request that had no effect, and may be retried after the delay. */
+    static Problem overloaded(String detail, Duration delay) {
+        long seconds = Math.max(1, delay.plusMillis(999).toSeconds());
+        return new Problem(429, "overloaded", "Overloaded", detail, null, null, seconds);
     }
 
     /** A request that names an invalid value in {@code field}. */
     public static Problem malformed(String field, String detail) {
-        return new Problem(400, "malformed", "Malformed request", detail, field, null);
+        return new Problem(400, "malformed", "Malformed request", detail, field, null, 0);
     }
 
     /** A body above the limit. */
@@ -91,7 +100,7 @@ public record Problem(
     static Problem notOpen(String account, @Nullable Long index) {
         String name = Names.ACCOUNT.shown(account);
         String detail = "The account " + name + " is not open; open it with PUT /accounts/" + name + ".";
-        return new Problem(404, "no-such-account", "No such account", detail, null, index);
+        return new Problem(404, "no-such-account", "No such account", detail, null, index, 0);
     }
 
     static Problem noSuchTransfer(String from) {
@@ -124,7 +133,9 @@ public record Problem(
         HttpResponse response = HttpResponse.create()
                 .withStatus(status)
                 .withEntity(CONTENT_TYPE, Json.text(json()).getBytes(StandardCharsets.UTF_8));
-        return status == 429 ? response.addHeader(RawHeader.create("Retry-After", "1")) : response;
+        return retrySeconds > 0
+                ? response.addHeader(RawHeader.create("Retry-After", String.valueOf(retrySeconds)))
+                : response;
     }
 
     /** Gives a problem the status 200; see {@link PageFiles#STATUS_IN_BODY}. Other responses are unchanged. */

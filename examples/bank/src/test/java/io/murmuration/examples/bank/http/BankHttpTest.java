@@ -303,6 +303,9 @@ class BankHttpTest {
         HttpResponse<String> overloaded = post("/accounts/a/deposits", "{'amount':1}");
         problem(overloaded, 429, "overloaded");
         assertThat(overloaded.headers().firstValue("Retry-After")).hasValue("1");
+        bank.failWith(new NotAppliedException.Overloaded("The disk is full.", Duration.ofMillis(29_500)));
+        assertThat(post("/accounts/a/deposits", "{'amount':1}").headers().firstValue("Retry-After"))
+                .hasValue("30");
         bank.failWith(new NotAppliedException.NoLeader("None."));
         problem(post("/accounts/a/deposits", "{'amount':1}"), 503, "not-applied");
         problem(put("/accounts/b"), 503, "not-applied");
