@@ -30,7 +30,8 @@ final class Failures {
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REMINDER_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final String SAME_KEY = " Retry with the same Idempotency-Key.";
-    private static final String INCOMPATIBLE = "The deployed release of the service cannot use its stored data.";
+    private static final String INCOMPATIBLE =
+            "The deployed release of the service has failed to apply a command, or cannot use its stored data.";
     private static final String SEE_LOG = " The service's log has the cause.";
 
     /** What a problem needs to know of the request's operation. */
