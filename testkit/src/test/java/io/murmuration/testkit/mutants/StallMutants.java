@@ -16,6 +16,7 @@ final class StallMutants {
                 Mutant.of("stalled disk not detected", "stalls", "a leader that cannot write stays leader")
                         .patch(DETECTOR, "return disk.lasts(STALL_TIMEOUTS, now);", "return false;")
                         .withFaults("STALLED_DISK")
+                        .from(119)
                         .caughtBy("PROMPT_RESIGNATION"),
                 Mutant.of("stalled metadata write ignored", "stalls", "an idle leader that cannot write stays leader")
                         .patch("core/log/LogState.java", "writing = !durability.isIdle() || ", "writing = ")
