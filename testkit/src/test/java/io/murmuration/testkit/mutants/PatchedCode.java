@@ -1,5 +1,6 @@
 package io.murmuration.testkit.mutants;
 
+import com.typesafe.config.Config;
 import io.murmuration.Murmuration;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.log.ReplicatedLog;
@@ -230,6 +231,7 @@ final class PatchedCode {
                         ActorSystem.class,
                         org.apache.pekko.actor.ActorSystem.class,
                         Option.class,
+                        Config.class,
                         SimulatorTrial.class,
                         NullMarked.class,
                         Logger.class,
