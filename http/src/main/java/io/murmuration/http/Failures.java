@@ -240,6 +240,7 @@ final class Failures {
             case NO_DISK_SPACE ->
                 "The service has no disk space for this command until data is deleted, or an operator adds space.";
             case LOG_FULL -> "The service's log is full until its snapshots and folds catch up.";
+            case QUEUE_HELD -> "The service is held up by an earlier command or by one of its nodes.";
             case STATE_NOT_UPGRADED -> "The upgrade of the service's state has not finished, and may need an operator.";
             case FOLD_UNFINISHED ->
                 "The fold of this command has not returned from an earlier attempt, and may need an operator.";

@@ -42,6 +42,7 @@ final class ShortagesTest {
                 arguments("The command's result uses A.B, which the release on secret lacks, and no", "rollout", 10),
                 arguments(
                         "Stored values of secret may have fields that the leader's release would drop.", "rollout", 10),
+                arguments(RefusalCause.QUEUE_HELD.reason("secret"), "held up", 1),
                 arguments(RefusalCause.LOG_FULL.reason("secret"), "log is full", 1),
                 arguments(RefusalCause.NO_MEMORY_FOR_REQUESTS.reason("secret"), "memory for pending requests", 1),
                 arguments(RefusalCause.WAITERS_FULL.reason("secret"), "waiting query", 1),

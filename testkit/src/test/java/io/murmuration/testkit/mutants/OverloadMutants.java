@@ -21,10 +21,7 @@ final class OverloadMutants {
                         .caughtByUnitTest("io.murmuration.core.client.QueryTrackerTest#"
                                 + "aWithdrawnQueryIsCancelledWhereverItWasSentAndNeverSentAgain"),
                 Mutant.of("callers wait for a whole wave of timers", SOURCE, "no command is answered meanwhile")
-                        .patch(
-                                "core/log/Proposals.java",
-                                "if (!takeTurns(now)) {",
-                                "if (lastTaken == Kind.OWN || !takeTurns(now)) {")
+                        .patch("core/log/Proposals.java", "|| size(lastTaken) == 0", "|| lastTaken == Kind.OWN")
                         .caughtByUnitTest(PEAKS + "aWaveOfTimersTakesTurnsWithTheCallers"),
                 Mutant.of("leader never waits for a member that folds", SOURCE, "the member never catches up")
                         .patch("core/log/BatchGate.java", "pacer.holdsBack(now)", "false")
@@ -63,10 +60,7 @@ final class OverloadMutants {
                                 "return true;")
                         .caughtByUnitTest(GATEWAY + "commandsThatCannotFinishDoNotKeepOutLaterOnes"),
                 Mutant.of("timers wait for a whole batch job", SOURCE, "they fire as late as its last command")
-                        .patch(
-                                "core/log/Proposals.java",
-                                "if (!takeTurns(now)) {",
-                                "if (lastTaken == Kind.CALLER || !takeTurns(now)) {")
+                        .patch("core/log/Proposals.java", "|| size(lastTaken) == 0", "|| lastTaken == Kind.CALLER")
                         .caughtByUnitTest(TURNS + "timersTakeTurnsWithABatchJob"),
                 Mutant.of("one batch follows each slow query", SOURCE, "most commands are refused")
                         .patch("actor/driver/FoldTurn.java", "!Deadline.due(wakeAt, now)", "false")
@@ -98,6 +92,9 @@ final class OverloadMutants {
                 Mutant.of("reads stay in order while callers leave", SOURCE, "each runs as its caller gives up")
                         .patch("actor/gateway/ReadQueue.java", "now - newestFirstUntil < 0", "false")
                         .caughtByUnitTest(TURNS + "queriesAreAnsweredWhileTheirCallersKeepLeaving"),
+                Mutant.of("timer overtakes an earlier command", SOURCE, "a confirmation in time finds its hold expired")
+                        .patch("core/log/Proposals.java", "now - copy.queuedAt <= waited", "false")
+                        .caughtByUnitTest(TURNS + "aTimerDoesNotOvertakeAnEarlierCommand"),
                 Mutant.of("reads never end their turn", SOURCE, "commands and reads wait in the mailbox")
                         .patch("actor/gateway/ReadQueue.java", "return turnLeft <= 0;", "return false;")
                         .caughtByUnitTest(PEAKS + "aPeakOfQueriesIsServed"),

@@ -55,6 +55,8 @@ public enum RefusalCause {
             "Stored values of .* may have fields that the leader's release would drop\\..*",
             "The command's result uses .*, which the release on \\S+ lacks.*"),
     LOG_FULL,
+    /** A command would be late, because the leader's queue waits for a slow fold, the quorum or the like. */
+    QUEUE_HELD,
     NO_MEMORY_FOR_REQUESTS,
     WAITERS_FULL,
     /** Too many calls are held while a node starts or stops its replica or client of a shard. */
@@ -180,6 +182,7 @@ public enum RefusalCause {
                     FOLD_UNFINISHED,
                     ROLLOUT_HELD,
                     LOG_FULL,
+                    QUEUE_HELD,
                     NO_MEMORY_FOR_REQUESTS,
                     WAITERS_FULL,
                     ROUTE_CHANGING,

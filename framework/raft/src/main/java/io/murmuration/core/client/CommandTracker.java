@@ -146,7 +146,7 @@ final class CommandTracker {
         Duration after = admission.retryAfter(request, now);
         return new Effect.Fail(
                 request.number(),
-                Failure.OVERLOADED,
+                cause == null ? Failure.OVERLOADED : Failure.QUEUE_HELD,
                 ErrorMessages.tooLate(settings.group(), request, cause, after),
                 after);
     }

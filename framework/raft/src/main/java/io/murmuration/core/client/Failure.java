@@ -8,6 +8,8 @@ public enum Failure {
     OVERLOADED,
     /** The leader's log is at its limit until a snapshot or the fold frees a part. */
     LOG_FULL,
+    /** The leader's queue waits for something other than its load. */
+    QUEUE_HELD,
     /** The group has no disk space for its log. */
     DISK_FULL,
     /** No leader accepted the request before its deadline. */

@@ -21,6 +21,7 @@ final class DeadlineCheck {
 
     private long checkAt = Deadline.NEVER;
     private long refusedAt = Deadline.NEVER;
+    private long takenAt;
     private int lastBatch;
 
     /** How many commands of callers the current check has kept, and expects to be served. */
@@ -49,6 +50,7 @@ final class DeadlineCheck {
 
     /** A batch has left the queue, with so many commands of callers. Their rate reflects the turns of other work. */
     void taken(int count, long waitedNanos, long now) {
+        takenAt = now;
         if (count > 0) {
             lastBatch = count;
             shedder.served(count, waitedNanos, now);
@@ -82,7 +84,8 @@ final class DeadlineCheck {
         int before = proposals.size();
         if (proposals.waitedNanos(now) >= unit / 10) {
             ahead = 0;
-            String cause = heldBy == null || heldBy.isOrdinary() ? null : heldBy.clause();
+            boolean moves = Math.min(Math.abs(now - takenAt), proposals.waitedNanos(now)) < 2 * unit;
+            String cause = heldBy == null || (moves && heldBy.isOrdinary()) ? null : heldBy.clause();
             proposals.shed(state, reserved, cause, (kind, due) -> isLate(kind, due, latency, now));
             proposals.askForDeadlines(state, unit / 2, now);
         }

@@ -9,7 +9,7 @@ public enum HoldReason {
     TRANSFER("a leadership transfer is in progress"),
     DELETION("the group is being deleted"),
     PIPELINE("earlier batches are not committed yet"),
-    FOLDS("this node has not applied the earlier entries yet"),
+    FOLDS("the leader has not applied the earlier entries yet"),
     COMMITS("the quorum is slow to commit the earlier entries"),
     LAGGING_MEMBER("the leader pauses its folds until a member has caught up"),
     DRY_RUN("the leader is still folding an earlier batch"),
@@ -24,7 +24,7 @@ public enum HoldReason {
         this.clause = clause;
     }
 
-    /** Whether it says no more than that the leader is busy. */
+    /** Whether it says no more than that the leader is busy, as long as the queue moves. */
     boolean isOrdinary() {
         return this == PIPELINE || this == FOLDS || this == DRY_RUN;
     }

@@ -91,7 +91,7 @@ public record Lag(
                 growth,
                 intake.cause().remedy);
         return transfer != null && intake.cause() == Cause.DOWNLOAD && outgrowsRetention()
-                ? rates + " If only downloads are that slow, more room is enough." + remedy(transfer)
+                ? rates + " The rest applies only if it receives entries faster than snapshots." + remedy(transfer)
                 : rates;
     }
 

@@ -574,6 +574,7 @@ final class Leader {
             flush(now);
         }
         if (dryRun.becomesOverdue(state, now)
+                && state.members().everyone().anyMatch(peer -> !peer.equals(state.self()))
                 && !transfer.holdsBack()
                 && !state.members().deleted()) {
             // A leader whose Machine hangs resigns only to a node that has applied more, which takes an entry.

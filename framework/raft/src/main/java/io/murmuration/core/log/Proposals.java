@@ -249,15 +249,20 @@ final class Proposals {
 
     /** Moves the kind that was taken last behind the others, if they take turns. No dry run may be in flight. */
     void passTurn(long now) {
-        if (!takeTurns(now)) {
+        if (!takeTurns(now) || size(lastTaken) == 0) {
             return;
         }
         List<QueuedMessage> overtaken = new ArrayList<>();
-        queue.removeIf(copy -> copy.kind == lastTaken && overtaken.add(copy));
+        // A timer must not fire before a command that has arrived in time to cancel it.
+        long waited = waitedNanos(lastTaken, now);
+        queue.removeIf(copy -> (copy.kind == lastTaken || (copy.kind == Kind.OWN && now - copy.queuedAt <= waited))
+                && overtaken.add(copy));
         // The log would take a long step back in time for a change of the clock, and count that time twice.
-        Moment latest = queue.getLast().stamp;
-        overtaken.forEach(copy -> copy.stamp = latest.nanos() - copy.stamp.nanos() > 0 ? latest : copy.stamp);
-        queue.addAll(overtaken);
+        for (QueuedMessage copy : overtaken) {
+            Moment latest = queue.isEmpty() ? copy.stamp : queue.getLast().stamp;
+            copy.stamp = latest.nanos() - copy.stamp.nanos() > 0 ? latest : copy.stamp;
+            queue.add(copy);
+        }
     }
 
     /** How long the oldest entry has been in the queue, or 0. */

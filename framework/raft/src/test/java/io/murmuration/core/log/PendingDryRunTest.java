@@ -31,7 +31,11 @@ class PendingDryRunTest {
     private final ReplicatedLog log = leader(true);
 
     private static ReplicatedLog leader(boolean dryRuns) {
-        Members members = members("f", "l", "x").withFeatureLevel(FeatureLevel.MANAGED_STATE);
+        return leader(dryRuns, members("f", "l", "x"));
+    }
+
+    private static ReplicatedLog leader(boolean dryRuns, Members voters) {
+        Members members = voters.withFeatureLevel(FeatureLevel.MANAGED_STATE);
         Capabilities capabilities = new Capabilities(
                 FeatureLevel.MANAGED_STATE,
                 Set.of(),
@@ -171,6 +175,16 @@ class PendingDryRunTest {
 
         assertThat(plain.last().index()).isEqualTo(2);
         assertThat(plain.entry(2)).isEqualTo(request.entries().get(0));
+    }
+
+    @Test
+    void aLoneLeaderAwaitsItsDryRunInsteadOfRepeatingIt() {
+        ReplicatedLog lone = leader(true, members("l"));
+        lone.propose(Logs.GATEWAY, propose(1, 8, 1), AT);
+        assertThat(lone.flush(0)).hasAtLeastOneElementOfType(Effect.RunDry.class);
+
+        assertThat(lone.wake(10 * Logs.T.toNanos())).doesNotHaveAnyElementsOfTypes(Effect.RunDry.class);
+        assertThat(lone.last().index()).isEqualTo(1);
     }
 
     @Test

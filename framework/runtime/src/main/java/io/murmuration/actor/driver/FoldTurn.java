@@ -42,7 +42,9 @@ final class FoldTurn {
             return null;
         }
         boolean backlog = waitedNanos > 0 && waitedNanos >= now - beganAt;
-        wakeAt = Deadline.after(beganAt, backlog ? turn.nanos() : Math.min(turn.nanos(), busyNanos + turn.idleNanos()));
+        wakeAt = Deadline.after(
+                beganAt,
+                backlog ? turn.nanos() : Math.min(turn.nanos(), busyNanos + Math.min(busyNanos, turn.idleNanos())));
         if (!Deadline.due(wakeAt, now)) {
             return null;
         }

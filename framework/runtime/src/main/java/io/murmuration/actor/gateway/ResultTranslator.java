@@ -151,6 +151,8 @@ final class ResultTranslator {
             case OVERLOADED -> new NotAppliedException.Overloaded(sentence, fail.retryAfter());
             case LOG_FULL ->
                 new NotAppliedException.Overloaded(RefusalCause.LOG_FULL.reason(sentence), fail.retryAfter());
+            case QUEUE_HELD ->
+                new NotAppliedException.Overloaded(RefusalCause.QUEUE_HELD.reason(sentence), fail.retryAfter());
             case DISK_FULL -> overloaded(sentence, fail.retryAfter());
             case SESSION_ENDED -> new NotAppliedException.SessionEnded(sentence);
             case NO_LEADER -> new NotAppliedException.NoLeader(sentence);

@@ -160,12 +160,44 @@ final class TurnsTest {
     @Test
     void timersTakeTurnsWithABatchJob() {
         OpenCallers callers = callersOfTheLeader(Kind.ENTITIES, 5 * MILLI);
-        cluster.await(cluster.client(cluster.leader()).ask(new CostlyMachine.Wave(0, 100), TIMEOUT));
+        cluster.await(cluster.client(cluster.leader()).ask(new CostlyMachine.Wave(0, 200), TIMEOUT));
+        cluster.run(CostlyMachine.TIMER.toNanos() + 50 * MILLI);
         callers.timeouts = List.of(MINUTE);
         callers.arrive(1_000, 0);
         cluster.run(3 * SECOND);
 
         assertThat(cluster.leader().machine().managed().timers()).isEmpty();
+    }
+
+    @Test
+    void aTimerDoesNotOvertakeAnEarlierCommand() {
+        OpenCallers callers = callersOfTheLeader(Kind.ENTITIES, 5 * MILLI);
+        cluster.await(cluster.client(cluster.leader()).ask(new CostlyMachine.Wave(0, 1), TIMEOUT));
+        callers.arrive(400, 0);
+        cluster.run(19 * SECOND / 10);
+        assertThat(cluster.leader().machine().managed().timers()).hasSize(1);
+
+        cluster.run(SECOND / 5);
+        assertThat(cluster.leader().machine().managed().timers()).isEmpty();
+    }
+
+    @Test
+    void slowQueriesDoNotWaitForCommandsThatNeverCome() {
+        callersOfTheLeader(Kind.ENTITIES, MILLI);
+        AtomicInteger queries = keepQuerying(2, 105 * MILLI);
+        cluster.run(10 * SECOND);
+
+        assertThat(queries).hasValueGreaterThanOrEqualTo(94);
+    }
+
+    @Test
+    void aRefusalBehindOneSlowFoldDoesNotBlameTheLoad() {
+        OpenCallers callers = callersOfTheLeader(Kind.ENTITIES, 1_400 * MILLI);
+        callers.arrive(1, 10 * MILLI);
+        callers.timeouts = List.of(Duration.ofMillis(1_300));
+        Attempt refused = callers.arrive(1, 2 * SECOND).get(0);
+
+        assertThat(refused.failure).hasMessageContaining("[QUEUE_HELD]").hasMessageContaining("still folding");
     }
 
     @Test
