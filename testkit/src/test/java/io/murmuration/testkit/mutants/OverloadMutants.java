@@ -24,7 +24,7 @@ final class OverloadMutants {
                         .patch("core/log/Proposals.java", "|| size(lastTaken) == 0", "|| lastTaken == Kind.OWN")
                         .caughtByUnitTest(PEAKS + "aWaveOfTimersTakesTurnsWithTheCallers"),
                 Mutant.of("leader never waits for a member that folds", SOURCE, "the member never catches up")
-                        .patch("core/log/BatchGate.java", "pacer.holdsBack(now)", "false")
+                        .patch("core/log/BatchGate.java", "quorumLags && !dryRuns", "false")
                         .caughtByUnitTest(PEAKS + "aFollowerThatTheQuorumNeedsCatchesUpUnderOverload"),
                 Mutant.of("leader keeps other shards behind a batch job", SOURCE, "each of their attempts times out")
                         .patch("core/log/Proposals.java", "Kind.of(fresh)", "Kind.CALLER")

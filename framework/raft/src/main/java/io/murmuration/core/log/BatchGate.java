@@ -4,6 +4,7 @@ import io.murmuration.core.log.QueuedMessage.Kind;
 import io.murmuration.core.model.DiskShortage;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.flow.Pipeline;
+import io.murmuration.core.model.time.Deadline;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +23,19 @@ final class BatchGate {
     private final DeadlineCheck deadlines;
     private final Pipeline batches = new Pipeline();
     private final LogWindow window;
-    private final FoldPacer pacer;
 
     /** How many entries the last batch of proposals had; 0 if it was full. */
     private int lastSize;
 
     private @Nullable HoldReason heldBy;
+
+    /** When to try again after a hold whose end no message announces. */
+    private long resumeAt = Deadline.NEVER;
+
+    private boolean quorumLags;
+
+    /** When the folds so far will have taken no more than three quarters of the time. */
+    private long evenAt;
 
     /** The kind of work at the head of the queue, and until when it may stay there under a backlog. */
     private Kind turn = Kind.CALLER;
@@ -75,7 +83,6 @@ final class BatchGate {
         this.deadlines = deadlines;
         this.window = new LogWindow(state.settings().timeoutNanos(), first);
         this.turnUntil = now;
-        this.pacer = new FoldPacer(state.settings().timeoutNanos());
     }
 
     /** Permits the next batch, which must then begin. Returns null if there is none, or {@link #heldBy} holds it. */
@@ -98,8 +105,10 @@ final class BatchGate {
         if (entries == 0) {
             return backlog(last - state.commit() > unapplied / 2 ? HoldReason.COMMITS : HoldReason.FOLDS, now);
         }
-        // With dry runs, the leader has more work than its followers anyway.
-        if (!dryRuns && pacer.holdsBack(now)) {
+        // Followers fold no faster than a saturated leader without dry runs, so they would never catch up.
+        long pausedUntil = evenAt - state.settings().timeoutNanos() / 10;
+        if (quorumLags && !dryRuns && pausedUntil - now > 0) {
+            resumeAt = pausedUntil;
             return backlog(HoldReason.LAGGING_MEMBER, now);
         }
         if (dryRuns && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE) {
@@ -129,7 +138,9 @@ final class BatchGate {
         }
         HoldReason noRoom = dryRun.addsResults() ? lackOfRoomForResults(now) : null;
         if (noRoom != null) {
-            dryRun.postpone(state.settings().timeoutNanos(), now);
+            // The Machine, a snapshot or another group may free some room at any time.
+            resumeAt = Deadline.earlier(
+                    resumeAt, Deadline.after(now, state.settings().timeoutNanos() / 50));
             return backlog(noRoom, now);
         }
         return permit(Math.min(entries, PendingDryRun.ENTRIES_MAX), shortage, now);
@@ -223,22 +234,24 @@ final class BatchGate {
         turnUntil = former ? now + Math.max(0, turnUntil - now) + busyNanos : turnUntil;
         Kind kind = state.dryRuns() ? Kind.CALLER : former ? formerTurn : turn;
         window.applied(kind, state.applied(), busyNanos, now);
-        pacer.folded(busyNanos, now);
+        evenAt = now + Math.max(evenAt - now + busyNanos, 0) + busyNanos / 3;
         return waited;
     }
 
-    /** Sets whether any member lags behind. */
-    void lagging(boolean any, long now) {
-        pacer.lagging(any, now);
+    void quorumLags(boolean lags, long now) {
+        quorumLags = lags;
+        evenAt = now;
     }
 
-    /** Whether a pause for a lagging member has ended. */
+    /** Returns true once, when it is time to try again. */
     boolean resumes(long now) {
-        return pacer.resumes(now);
+        boolean due = Deadline.due(resumeAt, now);
+        resumeAt = due ? Deadline.NEVER : resumeAt;
+        return due;
     }
 
     long wakeAt() {
-        return pacer.wakeAt();
+        return resumeAt;
     }
 
     /** The time from leaving the queue to being applied. */

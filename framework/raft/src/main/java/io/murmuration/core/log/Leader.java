@@ -404,7 +404,7 @@ final class Leader {
         if (step instanceof HandOverStep.Replaying replaying) {
             coordinator.replaying(replaying.learners(), now);
         } else if (step instanceof HandOverStep.Lagging lagging) {
-            gate.lagging(lagging.any(), now);
+            gate.quorumLags(lagging.any(), now);
         } else {
             if (step instanceof HandOverStep.Chosen chosen) {
                 rollout.chosen(chosen.to());
@@ -568,9 +568,6 @@ final class Leader {
             flush(now);
         }
         if (gate.resumes(now)) {
-            flush(now);
-        }
-        if (dryRun.resumes(now)) {
             flush(now);
         }
         if (dryRun.becomesOverdue(state, now)

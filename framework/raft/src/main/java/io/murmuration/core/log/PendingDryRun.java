@@ -30,7 +30,6 @@ final class PendingDryRun {
     private boolean timed;
 
     private boolean addsResults;
-    private long resumeAt = Deadline.NEVER;
 
     boolean isWaiting() {
         return waiting;
@@ -56,24 +55,12 @@ final class PendingDryRun {
     }
 
     long wakeAt() {
-        return Deadline.earlier(overdueAt, resumeAt);
+        return overdueAt;
     }
 
     /** Whether dry runs add results, so that the size of the queue says nothing about the room that it needs. */
     boolean addsResults() {
         return addsResults;
-    }
-
-    /** The log has no room for results. The Machine, a snapshot or another group may free some at any time. */
-    void postpone(long timeout, long now) {
-        resumeAt = Deadline.earlier(resumeAt, Deadline.after(now, timeout / 50));
-    }
-
-    /** Returns true once, when it is time to look for room again. */
-    boolean resumes(long now) {
-        boolean due = Deadline.due(resumeAt, now);
-        resumeAt = due ? Deadline.NEVER : resumeAt;
-        return due;
     }
 
     /** Returns true once, if there has been no result by the deadline. A busy Machine extends it. */

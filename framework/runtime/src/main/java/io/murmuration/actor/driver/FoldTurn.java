@@ -2,6 +2,7 @@ package io.murmuration.actor.driver;
 
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;
+import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.time.Deadline;
 import org.jspecify.annotations.Nullable;
 
@@ -26,22 +27,18 @@ final class FoldTurn {
         busyNanos += nanos;
     }
 
-    boolean hasBegun() {
-        return yielded != null;
-    }
-
     /**
      * Returns the message that resumes the reads once, when the turn is over.
      *
-     * @param waitedNanos for how long the oldest command has been in the leader's queue
+     * @param log knows for how long the oldest command has been queued
      */
     @Nullable
-    MachineMessage end(long waitedNanos, long now) {
+    MachineMessage end(ReplicatedLog log, long now) {
         LogMessage.ReadsYield turn = yielded;
         if (turn == null) {
             return null;
         }
-        boolean backlog = waitedNanos > 0 && waitedNanos >= now - beganAt;
+        boolean backlog = log.queuedNanos(now) >= Math.max(1, now - beganAt);
         wakeAt = Deadline.after(
                 beganAt,
                 backlog ? turn.nanos() : Math.min(turn.nanos(), busyNanos + Math.min(busyNanos, turn.idleNanos())));

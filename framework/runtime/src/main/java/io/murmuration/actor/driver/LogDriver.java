@@ -96,7 +96,7 @@ public final class LogDriver {
             perform(core.share(share, budget.isFull(), host.nanos()));
             memory.count(core.chargedBytes());
         }
-        MachineMessage resume = foldTurn.hasBegun() ? foldTurn.end(core.queuedNanos(now), now) : null;
+        MachineMessage resume = foldTurn.end(core, now);
         if (resume != null) {
             host.toMachine(resume);
         }
