@@ -13,9 +13,12 @@ final class SlowDiskMutants {
                         .caughtByUnitTest("io.murmuration.core.log.ProposalRetryTest"
                                 + "#logsACommandOnceWhileItIsQueuedOrUncommitted"),
                 Mutant.of("abandoned commands logged", "slow disks", "they delay the commands that callers wait for")
-                        .patch("core/log/Leader.java", "proposals.dropAbandoned(proposed);", "")
+                        .patch(
+                                "core/log/BatchGate.java",
+                                "heldBy = HoldReason.PIPELINE;",
+                                "heldBy = HoldReason.PIPELINE; if (now >= 0) return false;")
                         .caughtByUnitTest("io.murmuration.core.log.ProposalRetryTest"
-                                + "#dropsQueuedCommandsBelowTheLowestPendingSequenceNumber"),
+                                + "#dropsCommandsThatWaitForTheDiskOnceTheirCallersHaveGivenUp"),
                 Mutant.of("transfer ignores progress", "slow disks", "a leader shuts down without a successor")
                         .patch(
                                 "core/log/LeadershipTransfer.java",

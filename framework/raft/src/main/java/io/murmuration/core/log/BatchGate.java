@@ -179,6 +179,7 @@ final class BatchGate {
             heldBy = HoldReason.DELETION;
         } else if (!batches.admits(now) && (batches.size() >= BATCHES_MAX || proposals.size() < lastSize)) {
             heldBy = HoldReason.PIPELINE;
+            deadlines.backlogged(now);
         } else {
             return true;
         }

@@ -166,7 +166,6 @@ final class Leader {
 
     void propose(String node, Propose proposed, Moment at) {
         clocks = at;
-        proposals.dropAbandoned(proposed);
         boolean early = awaitsActivation(proposed, at.nanos());
         Propose message = early ? proposed : known(node, proposed, at.nanos());
         if (early || overloaded(Proposals.size(message), at)) {

@@ -22,12 +22,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.LongUnaryOperator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,8 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A retry of a command that is still queued or uncommitted is not logged again: on a slow disk the duplicates would
  * delay every command and so cause more retries. The retry takes the place of the earlier copy, which is definitely
- * refused. Queued commands that their Gateway has given up on are dropped, so that they do not delay those that it
- * waits for.
+ * refused.
  */
 final class Proposals {
     /** How many bytes may wait in the queue. */
@@ -128,29 +125,6 @@ final class Proposals {
         return queueBytes;
     }
 
-    /**
-     * Drops this Gateway's queued messages in which all sequence numbers are below the lowest that it waits for. Their
-     * callers already have an outcome, so no refusal is sent.
-     */
-    void dropAbandoned(Propose message) {
-        ArrayDeque<QueuedMessage> copies = uncommitted.get(message.gatewayId());
-        if (copies == null || copies.element().highestSequence >= message.lowest()) {
-            return;
-        }
-        Set<QueuedMessage> abandoned = copies.stream()
-                .filter(copy -> !copy.peeked && copy.taken == 0 && copy.highestSequence < message.lowest())
-                .collect(Collectors.toSet());
-        if (abandoned.isEmpty()) {
-            return;
-        }
-        abandoned.forEach(copy -> count(copy, -1));
-        queue.removeAll(abandoned);
-        copies.removeAll(abandoned);
-        if (copies.isEmpty()) {
-            uncommitted.remove(message.gatewayId());
-        }
-    }
-
     void add(LogState state, String node, Propose message, Moment at) {
         ArrayDeque<QueuedMessage> earlier = uncommitted.get(message.gatewayId());
         long highest = earlier == null ? 0 : earlier.getLast().highestSequence;
@@ -223,7 +197,7 @@ final class Proposals {
         Moment stamp = queue.isEmpty() ? at : queue.element().stamp;
         QueuedMessage copy = new QueuedMessage(Kind.OWN, "", MACHINE, 0, stamp, List.of(), List.of(payload));
         queue.addFirst(copy);
-        count(copy, 1);
+        count(Kind.OWN, payload, 1);
     }
 
     Kind lastTaken() {
@@ -355,7 +329,6 @@ final class Proposals {
                 if (batch.size() == countMax || (!batch.isEmpty() && bytes > bytesMax)) {
                     return batch;
                 }
-                copy.peeked = true;
                 batch.add(new Entry(new EntryId(lastIndex + batch.size() + 1, term), copy.stamp.millis(), payload));
             }
         }
@@ -465,13 +438,8 @@ final class Proposals {
 
     private void enqueue(QueuedMessage copy) {
         queue.add(copy);
-        count(copy, 1);
-    }
-
-    /** Adds a whole message to the size of the queue, or with a sign of -1 subtracts it. */
-    private void count(QueuedMessage copy, int sign) {
         for (Payload payload : copy.payloads) {
-            count(copy.kind, payload, sign);
+            count(copy.kind, payload, 1);
         }
     }
 

@@ -48,8 +48,6 @@ final class QueuedMessage {
     Moment stamp;
 
     int taken;
-    /** Whether a dry run has included it, so that it must stay in the queue. */
-    boolean peeked;
     /** How many of its payloads are known to be committed. */
     int committed;
     /** No sequence number in this or an earlier uncommitted message of its Gateway is higher. */

@@ -123,7 +123,13 @@ class PendingDryRunTest {
                             List.of(new ClientRpc.Proposal(sequence, Logs.command(8)))),
                     AT);
         }
-        List<Effect> effects = log.dryRunEnded(request.result(1, Map.of()), 0);
+        long later = Logs.T.toNanos() / 5;
+        log.flush(0);
+        log.wake(later);
+        List<ClientRpc.TimeLeft> abandoned = List.of(new ClientRpc.TimeLeft(1, 0, 0), new ClientRpc.TimeLeft(2, 0, 0));
+        log.deadlines(new ClientRpc.Deadlines(Logs.GATEWAY_ID, 0, abandoned), later);
+        log.wake(2 * later);
+        List<Effect> effects = log.dryRunEnded(request.result(1, Map.of()), 2 * later);
 
         assertThat(log.entry(2)).isEqualTo(request.entries().get(0));
         assertThat(one(effects, Effect.RunDry.class).request().entries())

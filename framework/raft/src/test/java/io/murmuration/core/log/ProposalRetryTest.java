@@ -96,17 +96,25 @@ final class ProposalRetryTest {
         assertThat(answers(log.fence(4, 1, 0)))
                 .containsExactly(
                         notLeader(1, null, true, 1L),
+                        new Refused(OTHER_GATEWAY_ID, 2, List.of(1L), Refusal.NOT_LEADER, null, true),
                         new Refused(OTHER_GATEWAY_ID, 3, List.of(2L), Refusal.NOT_LEADER, null, true));
     }
 
     @Test
-    void dropsQueuedCommandsBelowTheLowestPendingSequenceNumber() {
+    void dropsCommandsThatWaitForTheDiskOnceTheirCallersHaveGivenUp() {
         send(propose(1, 8, 1));
         log.flush(0);
         send(propose(2, 8, 2, 3));
-        send(propose(3, 8, 4));
+        send(propose(3, 8, 4, 5));
+        long later = Logs.T.toNanos() / 5;
 
-        send(new Propose(GATEWAY_ID, 4, 1, 4, propose(4, 8, 5).proposals()));
+        assertThat(answers(log.wake(later)))
+                .containsExactly(Refused.askingForDeadlines(GATEWAY_ID, List.of(2L, 3L, 4L, 5L)));
+        log.deadlines(
+                new ClientRpc.Deadlines(
+                        GATEWAY_ID, 0, List.of(new ClientRpc.TimeLeft(2, 0, 0), new ClientRpc.TimeLeft(3, 0, 0))),
+                later);
+        log.wake(2 * later);
 
         assertThat(commitAll()).containsExactly(1L, 4L, 5L);
     }
