@@ -73,15 +73,11 @@ final class CommandAdmission {
                 times.add(new ClientRpc.TimeLeft(sequence, 0, 0));
             } else if (mayRefuse(command, 1)) {
                 Request request = command.request;
-                times.add(
-                        new ClientRpc.TimeLeft(sequence, millis(request.deadline() - now), millis(request.timeout())));
+                long left = Math.max(0, request.deadline() - now);
+                times.add(new ClientRpc.TimeLeft(sequence, left / 1_000_000, request.timeout() / 1_000_000));
             }
         }
         return new ClientRpc.Deadlines(question.gatewayId(), 0, times);
-    }
-
-    private static long millis(long nanos) {
-        return Math.max(0, nanos / 1_000_000);
     }
 
     /** All that fits has been sent. {@code any} says whether commands remain. */

@@ -325,7 +325,7 @@ final class Proposals {
         long bytes = 0;
         for (QueuedMessage copy : queue) {
             for (Payload payload : copy.payloads.subList(copy.taken, copy.payloads.size())) {
-                bytes += ENTRY_BYTES + payload.size();
+                bytes += size(payload);
                 if (batch.size() == countMax || (!batch.isEmpty() && bytes > bytesMax)) {
                     return batch;
                 }

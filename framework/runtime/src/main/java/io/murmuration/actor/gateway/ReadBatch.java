@@ -28,7 +28,8 @@ final class ReadBatch implements Consumer<ReadContext> {
     private final GatewayMessage done;
     private final AnswerWindow window;
 
-    private long queuedAt;
+    /** Set by the queue. */
+    long queuedAt;
 
     ReadBatch(
             Queue<Numbered> reads,
@@ -52,16 +53,6 @@ final class ReadBatch implements Consumer<ReadContext> {
 
     int size() {
         return reads.size();
-    }
-
-    long queuedAt() {
-        return queuedAt;
-    }
-
-    /** Refuses the reads that the queue does not admit, and returns whether any remain. */
-    boolean admit(long now) {
-        queuedAt = now;
-        return retain(queue::admits);
     }
 
     /** Refuses the reads that fail a test, and returns whether any remain. If none does, the batch is done. */

@@ -77,14 +77,15 @@ final class ReadQueue {
             waiting = 0;
             creditOtherWork(turn());
         }
-        if (batch.admit(now)) {
+        batch.queuedAt = now;
+        if (batch.retain(this::admits)) {
             batches.add(batch);
             run(context);
         }
     }
 
     /** Judges a new read, and counts it if it may wait. */
-    boolean admits(PendingRead read) {
+    private boolean admits(PendingRead read) {
         boolean refused = paused && mayRefuse(read) && shedder.refuses(waiting, waitMax(read), read.timeout(), now);
         waiting += refused ? 0 : 1;
         return !refused;
@@ -168,7 +169,7 @@ final class ReadQueue {
             turnLeft = Math.max(turnLeft, turn());
             waiting = 0;
             boolean others = batches.size() > 1 || batches.stream().anyMatch(batch -> batch.size() > 1);
-            batches.removeIf(batch -> !batch.retain(read -> keeps(read, batch.queuedAt(), others)));
+            batches.removeIf(batch -> !batch.retain(read -> keeps(read, batch.queuedAt, others)));
             run(context);
         });
         // The Machine may wait for commands only after a slow query, which loses little by that.
