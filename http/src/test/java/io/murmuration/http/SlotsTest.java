@@ -63,19 +63,28 @@ final class SlotsTest {
     }
 
     @Test
-    void slowShardsLeaveTheWholeReserveAndRegainTheirShareAtOnce() {
+    void slowShardsLeaveRoomAndRegainTheirShareAtOnce() {
         Slots slots = new Slots(1024, 64, false);
         for (int round = 0; round < 100; round++) {
             for (int shard = 0; shard < 60; shard++) {
                 offer(slots, shard, 1, round * FairShare.SLOW_NANOS);
             }
         }
-        assertThat(slots.taken()).hasSize(896);
+        assertThat(slots.taken()).hasSize(960);
 
         slots.taken().forEach(slots.shares()::release);
         slots.taken().clear();
 
         assertThat(offer(slots, 0, 2000, 100 * FairShare.SLOW_NANOS)).isEqualTo(896);
+    }
+
+    @Test
+    void aShardWithOneSlowRequestStillGetsSlotsBesideAStoppedOne() {
+        Slots slots = new Slots(1024, 4, false);
+        offer(slots, 0, 2000, 0);
+        offer(slots, 1, 1, 0);
+
+        assertThat(offer(slots, 1, 50, 2 * FairShare.SLOW_NANOS)).isEqualTo(50);
     }
 
     @Test

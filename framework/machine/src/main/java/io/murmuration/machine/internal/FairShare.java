@@ -11,7 +11,7 @@ import java.util.Set;
  * holds, and a slot for each idle group. A lone request may have any size. Thread-safe.
  */
 public final class FairShare {
-    /** A group with a request of this age gets nothing of the reserve, unless its requests are meant to last. */
+    /** A group with a request of this age leaves a sixteenth free, unless its requests are meant to last. */
     public static final long SLOW_NANOS = 1_000_000_000;
 
     /** For a number of groups that is not known. The reserve is then a quarter. */
@@ -56,7 +56,8 @@ public final class FairShare {
                 && holder.own > 0
                 && now - holder.parts.iterator().next().takenAt() >= SLOW_NANOS;
         int idle = Math.max(0, groups - holders.size());
-        if (held > 0 && !admits(max, max - held - amount, slow ? max : holder.own, groups, idle)) {
+        long left = max - held - amount;
+        if (held > 0 && !(admits(max, left, holder.own, groups, idle) && (!slow || groups == 1 || left >= max / 16))) {
             return false;
         }
         holders.put(group, holder);
