@@ -95,6 +95,9 @@ final class OverloadMutants {
                 Mutant.of("timer overtakes an earlier command", SOURCE, "a confirmation in time finds its hold expired")
                         .patch("core/log/Proposals.java", "now - copy.queuedAt <= waited", "false")
                         .caughtByUnitTest(TURNS + "aTimerDoesNotOvertakeAnEarlierCommand"),
+                Mutant.of("any cancellation reorders the reads", SOURCE, "the oldest ones are refused")
+                        .patch("actor/gateway/ReadQueue.java", "abandoned && waiting == 0", "abandoned")
+                        .caughtByUnitTest(TURNS + "oneImpatientCallerDoesNotReorderTheQueriesOfOthers"),
                 Mutant.of("reads never end their turn", SOURCE, "commands and reads wait in the mailbox")
                         .patch("actor/gateway/ReadQueue.java", "return turnLeft <= 0;", "return false;")
                         .caughtByUnitTest(PEAKS + "aPeakOfQueriesIsServed"),

@@ -46,8 +46,8 @@ final class ReadQueue {
     private long creditedAt;
 
     /**
-     * Until when the newest reads run first. Callers that leave have stated no deadline, and in a queue as long as
-     * their patience, each read would run just as its caller gives up.
+     * Until when the newest reads run first. If callers leave at the head of the queue, it is as long as their
+     * patience, and each read would run just as its caller gives up.
      */
     private long newestFirstUntil;
 
@@ -95,7 +95,7 @@ final class ReadQueue {
     private boolean keeps(PendingRead read, long queuedAt, boolean others) {
         boolean abandoned = read.outcome().isAbandoned();
         if (abandoned || read.outcome().isSettled()) {
-            newestFirstUntil = abandoned ? now + 2 * unit : newestFirstUntil;
+            newestFirstUntil = abandoned && waiting == 0 ? now + 2 * unit : newestFirstUntil;
             return false;
         }
         long waitMax = waitMax(read);

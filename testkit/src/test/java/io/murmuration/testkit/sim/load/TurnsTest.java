@@ -158,6 +158,22 @@ final class TurnsTest {
     }
 
     @Test
+    void oneImpatientCallerDoesNotReorderTheQueriesOfOthers() {
+        OpenCallers callers = callersOfTheLeader(Kind.PLAIN, MILLI);
+        cluster.queryNanos = 20 * MILLI;
+        callers.queryShare = 1;
+        callers.arrive(150, 0);
+        for (int call = 0; call < 20; call++) {
+            var query = cluster.client(cluster.leader()).query(new CostlyMachine.Show("k0"), MINUTE);
+            cluster.later(100 * MILLI, () -> query.toCompletableFuture().cancel(false));
+            callers.offer(40, SECOND / 4);
+        }
+        cluster.run(TIMEOUT.toNanos());
+
+        assertThat(endings(callers.attempts)).containsOnlyKeys(Ending.ANSWERED);
+    }
+
+    @Test
     void timersTakeTurnsWithABatchJob() {
         OpenCallers callers = callersOfTheLeader(Kind.ENTITIES, 5 * MILLI);
         cluster.await(cluster.client(cluster.leader()).ask(new CostlyMachine.Wave(0, 200), TIMEOUT));
