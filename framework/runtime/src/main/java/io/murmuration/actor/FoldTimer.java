@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * repeats it, so a slow one that counted as a stall would never be logged. Thread-safe; on the hot path.
  *
  * <p>A fold is tolerated for a while if it computes, because it would take as long on any member. One that blocks may
- * wait for this node's disk, so it is tolerated only after a dry run has been slow here and has ended, and only if no
- * fit voter could take over. A fold that is slow on every node leaves none of them fit.
+ * wait for this node's disk, so it is tolerated only after a dry run or query has been slow here and has ended, and
+ * only if no voter would do better. A query needs just the former, because its load would follow the leadership.
  */
 public final class FoldTimer implements FoldMonitor {
     /** After this time, the Machine turns to its other messages. */
@@ -62,10 +62,8 @@ public final class FoldTimer implements FoldMonitor {
     private long stepAt;
     private long workedAt;
     private boolean folding;
-    /** Whether no fit voter could take over at some time in this step. One that recovers must not interrupt it. */
-    private boolean irreplaceable;
 
-    /** How long a fold may then block, and until when that holds. */
+    /** How long a fold or query may block, and until when that holds. */
     private long allowance;
 
     private long allowedUntil;
@@ -108,9 +106,9 @@ public final class FoldTimer implements FoldMonitor {
     }
 
     synchronized void beginTurn() {
-        thread = Thread.currentThread();
         turnAt = clock.getAsLong();
         step(false, turnAt);
+        thread = Thread.currentThread();
     }
 
     synchronized void endTurn() {
@@ -122,20 +120,19 @@ public final class FoldTimer implements FoldMonitor {
 
     /** Ends a step and begins the next. Applying logged results counts as folding. */
     synchronized void step(boolean folds, long now) {
-        if (fold != null && now - stepAt >= SLOW_TIMEOUTS * timeout) {
+        if (thread != null && now - stepAt >= SLOW_TIMEOUTS * timeout) {
             endedSlowly(fold, now - stepAt, now);
         }
         fold = null;
         folding = folds;
-        irreplaceable = false;
         stepAt = now;
         workedAt = now;
         progress.step();
     }
 
-    private void endedSlowly(Fold ended, long nanos, long now) {
-        slow = String.format(Locale.ROOT, "%s took %,d ms", ended.name(), nanos / 1_000_000);
-        if (ended.dryRun()) {
+    private void endedSlowly(@Nullable Fold ended, long nanos, long now) {
+        slow = ended == null ? slow : String.format(Locale.ROOT, "%s took %,d ms", ended.name(), nanos / 1_000_000);
+        if (ended == null ? !folding : ended.dryRun()) {
             // It grows in steps, so that one long hang does not hide the next for as long.
             long before = now - allowedUntil < 0 ? allowance : 0;
             allowance = Math.max(before, Math.min(2 * nanos, Math.max(2 * COMPUTING_TIMEOUTS * timeout, 4 * before)));
@@ -156,19 +153,14 @@ public final class FoldTimer implements FoldMonitor {
         return thread != null && clock.getAsLong() - turnAt >= TURN_NANOS;
     }
 
-    /**
-     * Whether the Machine is in a long fold that does not count as a stall.
-     *
-     * @param replaceable whether a fit voter could take over
-     */
+    /** Whether the Machine is in a long step that is no stall, given whether another voter could do better. */
     public synchronized boolean toleratesFold(boolean replaceable) {
         long now = clock.getAsLong();
         long nanos = now - stepAt;
-        irreplaceable |= !replaceable && nanos >= timeout / 2;
-        boolean tolerates = isFolding()
+        boolean recurs = (!folding || (fold != null && !replaceable)) && nanos < allowance && now - allowedUntil < 0;
+        boolean tolerates = thread != null
                 && nanos >= timeout / 2
-                && ((irreplaceable && fold != null && nanos < allowance && now - allowedUntil < 0)
-                        || (nanos < COMPUTING_TIMEOUTS * timeout && computes.test(thread)));
+                && (recurs || (folding && nanos < COMPUTING_TIMEOUTS * timeout && computes.test(thread)));
         workedAt = tolerates ? now : workedAt;
         return tolerates;
     }

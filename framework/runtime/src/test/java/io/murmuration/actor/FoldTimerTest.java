@@ -9,7 +9,6 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.MachineRpc.StillFolding;
 import io.murmuration.core.model.Payload;
-import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 
 final class FoldTimerTest {
@@ -18,7 +17,7 @@ final class FoldTimerTest {
 
     private long now;
     private boolean computes;
-    private IntPredicate replaceable = timeouts -> false;
+    private boolean replaceable;
     private final FoldTimer timer = new FoldTimer(() -> now, T, thread -> computes);
 
     /** Runs a fold, and returns for how many T it was tolerated. */
@@ -31,7 +30,7 @@ final class FoldTimerTest {
         int tolerated = 0;
         for (int each = 0; each < timeouts; each++) {
             now += T;
-            tolerated += timer.toleratesFold(replaceable.test(each)) ? 1 : 0;
+            tolerated += timer.toleratesFold(replaceable) ? 1 : 0;
         }
         timer.endTurn();
         return tolerated;
@@ -77,11 +76,22 @@ final class FoldTimerTest {
     void aFoldThatBlocksIsToleratedOnlyIfNoFitVoterCouldTakeOver() {
         fold("", 6, true);
 
-        replaceable = timeouts -> true;
+        replaceable = true;
         assertThat(fold("", 6, true)).isZero();
+    }
 
-        replaceable = timeouts -> timeouts > 1;
-        assertThat(fold("", 6, true)).isEqualTo(6);
+    @Test
+    void aSlowQueryIsToleratedOnceOneHasEnded() {
+        now += 100 * T;
+        timer.beginTurn();
+        now += 6 * T;
+        assertThat(timer.toleratesFold(true)).isFalse();
+        timer.step(false, now);
+
+        now += 6 * T;
+        assertThat(timer.toleratesFold(true)).isTrue();
+        now += 6 * T;
+        assertThat(timer.toleratesFold(true)).isFalse();
     }
 
     @Test

@@ -10,7 +10,7 @@ final class FlowMutants {
     private static final String WORSE = "NO_WORSE_THAN_STOPPED";
     private static final String REFUSAL = "NO_LASTING_REFUSAL";
     private static final String STATE = "core/election/ElectionState.java";
-    private static final String MARK = "fitness.stalled(this, why, timeout, now);";
+    private static final String MARK = "fitness.stalled(mark, why, timeout, now);";
     private static final String SLOW = " || stalls.machineIsSlow(now)";
     private static final String SHEDDER = "core/model/flow/LoadShedder.java";
     private static final String ALLOWED = "long allowed = Math.min(waitMax, shortened);";

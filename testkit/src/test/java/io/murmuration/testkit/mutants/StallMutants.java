@@ -68,7 +68,7 @@ final class StallMutants {
                         .patch("core/apply/leader/Admission.java", "unfinished.refusal(next, state)", "null")
                         .caughtByUnitTest(unfinished + "anOverdueCommandIsRefusedUntilItsReportExpires"),
                 Mutant.of("slow dry run forgotten", "stalls", "a slow timer rotates the leadership for ever")
-                        .patch("actor/FoldTimer.java", "if (ended.dryRun())", "if (false)")
+                        .patch("actor/FoldTimer.java", "ended.dryRun()", "false")
                         .caughtByUnitTest(timer + "aDryRunOfAnyLengthIsToleratedInTheEnd"));
     }
 
@@ -108,7 +108,7 @@ final class StallMutants {
         String state = "core/election/ElectionState.java";
         return List.of(
                 Mutant.of("stall leaves no mark", "fitness", "the leadership returns to a slow node")
-                        .patch(state, "fitness.stalled(this, why, timeout, now);", "")
+                        .patch(state, "fitness.stalled(mark, why, timeout, now);", "")
                         .caughtByUnitTest(test + "aStallMakesTheNodeUnfitInItsOtherGroupsForALimitedTime"),
                 Mutant.of("mark never grows", "fitness", "a slow node is tried at a fixed rate")
                         .patch("core/model/time/Fitness.java", "2 * last", "last")
@@ -120,7 +120,7 @@ final class StallMutants {
                         .patch(state, "announcesFitness() ? HeartbeatReply.UNFIT : 0", "HeartbeatReply.UNFIT")
                         .caughtByUnitTest(test + "whileEarlierReleasesMayLeadAnUnfitNodeOnlyWithdrawsItsPriority"),
                 Mutant.of("slow folds count as progress", "fitness", "a leader that crawls stays leader")
-                        .patch(TRANSFER, "fit != null && crawl != null", "false")
+                        .patch(TRANSFER, "fit != null && crawls", "false")
                         .caughtByUnitTest(test + "aLeaderGivesWayAfterThreeSlowFoldsInARow"),
                 Mutant.of("slow queries count as slow folds", "fitness", "a busy leader gives its leadership away")
                         .patch("core/election/Election.java", "state.stalls.machineIsNotFolding(now);", "")
@@ -128,14 +128,20 @@ final class StallMutants {
                 Mutant.of("any write counts as keeping up", "fitness", "a slow disk makes the leader refuse commands")
                         .patch(DETECTOR, "durable < backlog.index ? backlog.index : commit", "durable")
                         .caughtByUnitTest(test + "aLeaderWhoseDiskStaysBehindTheQuorumGivesWayToAFitVoter"),
-                Mutant.of("sick node keeps its idle groups", "fitness", "each of its shards stalls in turn")
-                        .patch(TRANSFER, "fit != null && state.fitness.hasSpreadSince(electedAt, now)", "false")
-                        .caughtByUnitTest(test + "aHealthyLeaderGivesWayOnlyOnceTwoOtherGroupsOfItsNodeHaveStalled"),
+                Mutant.of("slow work blamed on the node", "fitness", "equal nodes pass the leadership around")
+                        .patch(TRANSFER, " && !state.slowFolds.isGroupsWork(now)", "")
+                        .caughtByUnitTest(test + "foldsThatWereSlowUnderThePredecessorAreToleratedWhileTheyRecur"),
+                Mutant.of("long fold blamed on the node", "fitness", "a recurring command tours the voters")
+                        .patch("core/election/RoleTransitions.java", "!state.longSteps.isGroupsWork(now)", "true")
+                        .caughtByUnitTest(test + "aLongFoldOfThePredecessorExcusesOnlyLongFolds"),
+                Mutant.of("mark never withdrawn", "fitness", "slow work piles the leaderships up on one node")
+                        .patch(state, "fitness.withdraw(kind);", "")
+                        .caughtByUnitTest(test + "aNodeIsFitAgainOnceItsSuccessorsAreAsSlowInEachGroup"),
                 Mutant.of("priority has no back-off", "fitness", "a preferred node that stalls leads again and again")
                         .patch(TRANSFER, " && (state.pause == 0 || now - state.pausedAt >= state.pause)", "")
                         .caughtByUnitTest(test + "aPreferredVoterThatKeepsReturningTheLeadershipGetsItEverMoreRarely"),
                 Mutant.of("slow fold tolerated beside a fit voter", "fitness", "the group puts up with one slow node")
-                        .patch("actor/FoldTimer.java", "irreplaceable && ", "")
+                        .patch("actor/FoldTimer.java", " && !replaceable", "")
                         .caughtByUnitTest("io.murmuration.actor.FoldTimerTest"
                                 + "#aFoldThatBlocksIsToleratedOnlyIfNoFitVoterCouldTakeOver"),
                 Mutant.of("one lagging voter paces the leader", "fitness", "it costs more than a stopped one")

@@ -65,7 +65,7 @@ public final class Election {
         state.fitness = shared;
     }
 
-    /** {@return whether a fit voter could take over from this leader, or one has during the current stall} */
+    /** {@return whether a fit voter could do better in a long fold, or one has taken over during the current stall} */
     public boolean isReplaceable(long now) {
         return roles.isReplaceable(now);
     }

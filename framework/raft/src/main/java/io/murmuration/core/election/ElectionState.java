@@ -3,6 +3,7 @@ package io.murmuration.core.election;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
+import io.murmuration.core.model.ElectionRpc.Slowness;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -61,6 +62,9 @@ final class ElectionState {
 
     CatchUps catchUps = new CatchUps();
     Fitness fitness = new Fitness();
+    final SlowLeaders longSteps = new SlowLeaders(SlowLeaders.REMEMBERED_TIMEOUTS);
+    /** A successor meets such folds at once, so later ones are no evidence. */
+    final SlowLeaders slowFolds = new SlowLeaders(Fitness.UNFIT_TIMEOUTS);
     /** Whether the stall that made this replica give way has yet to end. */
     boolean stalledAsLeader;
 
@@ -109,9 +113,19 @@ final class ElectionState {
                 : allowance > 2 * timeout ? "it is starved of CPU" : "its last fold was slow";
     }
 
-    void markUnfit(String why, long now) {
+    void markUnfit(Object mark, String why, long now) {
         stalledAsLeader = true;
-        fitness.stalled(this, why, timeout, now);
+        if (!(mark instanceof SlowLeaders slow && slow.isGroupsWork(now))) {
+            fitness.stalled(mark, why, timeout, now);
+        }
+    }
+
+    /** Takes what a leader, which may be this node, says in a heartbeat. */
+    void leaderSaid(Peer leader, Slowness slow, long now) {
+        SlowLeaders kind = slow == Slowness.LONG_STEP ? longSteps : slowFolds;
+        if (slow != Slowness.NONE && kind.add(leader, members, timeout, now)) {
+            fitness.withdraw(kind);
+        }
     }
 
     /** Earlier releases would take {@link HeartbeatReply#UNFIT} for the highest priority. */

@@ -3,6 +3,7 @@ package io.murmuration.core.election;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ElectionRpc.Heartbeat;
 import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
+import io.murmuration.core.model.ElectionRpc.Slowness;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Peer;
@@ -100,6 +101,8 @@ final class Leadership {
             beatAt = now + span - Math.floorMod(now, span);
             quorumCheckAt = beatAt + state.timeout;
         }
+        Slowness slow = state.announcesFitness() ? state.stalls.slowness(now) : Slowness.NONE;
+        state.leaderSaid(state.self, slow, now);
         String previous = "";
         for (Map.Entry<Peer, FollowerContact> each : followers.entrySet()) {
             FollowerContact follower = each.getValue();
@@ -109,7 +112,7 @@ final class Leadership {
                 // Two incarnations of a node share a name and sort next to each other. Send only once.
                 if (!previous.equals(each.getKey().node())) {
                     previous = each.getKey().node();
-                    state.send(each.getKey(), new Heartbeat(state.term(), round, offers));
+                    state.send(each.getKey(), new Heartbeat(state.term(), round, offers, slow));
                 }
             }
         }

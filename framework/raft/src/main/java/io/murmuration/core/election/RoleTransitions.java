@@ -237,7 +237,8 @@ final class RoleTransitions {
     }
 
     boolean isReplaceable(long now) {
-        return leadership == null ? state.stalledAsLeader : leadership.hasFitVoter(now);
+        return !state.longSteps.isGroupsWork(now)
+                && (leadership == null ? state.stalledAsLeader : leadership.hasFitVoter(now));
     }
 
     boolean isQuiescent() {
@@ -274,6 +275,7 @@ final class RoleTransitions {
         }
         leaderTracker.quiesce(from, heartbeat, now);
         hear(from.node(), now);
+        state.leaderSaid(from, heartbeat.slow(), now);
         leaderTracker.answer(from, heartbeat, now);
         state.probeHealth(now);
     }

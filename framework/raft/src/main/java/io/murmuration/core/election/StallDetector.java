@@ -1,10 +1,10 @@
 package io.murmuration.core.election;
 
+import io.murmuration.core.model.ElectionRpc.Slowness;
 import io.murmuration.core.model.EntryId;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Detects stalls of this replica's Log, disk and Machine, and keeps their latest answers to health probes. The results
@@ -189,13 +189,21 @@ final class StallDetector {
         return slowSteps > 0 && now - slowUntil < 0;
     }
 
-    /** A clause that names what makes progress, but so slowly that another leader would do better; else null. */
-    @Nullable
-    String crawl(long now) {
-        if (slowSteps == CRAWLING_STEPS && machineIsSlow(now)) {
-            return "its folds were slow";
+    boolean foldsCrawl(long now) {
+        return slowSteps == CRAWLING_STEPS && machineIsSlow(now);
+    }
+
+    boolean diskCrawls(long now) {
+        return backlog.lasts(STALL_TIMEOUTS, now);
+    }
+
+    /** Reports one fold or one T before a leader would give way, so that its successor has heard of it. */
+    Slowness slowness(long now) {
+        long step = Math.max(machine.span(now), now - steppedAt) - extension;
+        if (machine.waits && step >= (STALL_TIMEOUTS - 1) * timeout) {
+            return Slowness.LONG_STEP;
         }
-        return backlog.lasts(STALL_TIMEOUTS, now) ? "its disk fell behind the quorum" : null;
+        return slowSteps >= CRAWLING_STEPS - 1 && machineIsSlow(now) ? Slowness.SLOW_FOLDS : Slowness.NONE;
     }
 
     void nameFoldsBy(Supplier<String> sentence) {

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * entries reach a majority, the successor is told to campaign with the log that it has. If no voter could win, this
  * node remains leader: a stalled leader is better than none.
  *
- * <p>A leader that gives way because of a stall marks its node as unfit to lead. A stall moves the leadership to the
- * best voter that can take it, and every other automatic transfer only to a fit one.
+ * <p>A leader that gives way because of a stall marks its node as unfit to lead, unless the group's work is slow. A
+ * stall moves the leadership to the best voter that can take it, and every other automatic transfer only to a fit one.
  */
 final class TransferCoordinator {
     /** How many election timeouts pass between two automatic transfers, at least. */
@@ -155,11 +155,7 @@ final class TransferCoordinator {
 
     /** Whether no transfer is in progress or pending. */
     boolean isIdle(long now) {
-        return successor == null
-                && early == null
-                && !leaving
-                && !state.fitness.hasSpreadSince(electedAt, now)
-                && withMoreSpace(now) == null;
+        return successor == null && early == null && !leaving && withMoreSpace(now) == null;
     }
 
     /** Handles Log's step in a transfer. */
@@ -275,7 +271,7 @@ final class TransferCoordinator {
             return false;
         }
         retryAt = now + RETRY_TIMEOUTS * state.timeout;
-        state.markUnfit(log ? "its Log stalled" : disk ? "its disk stalled" : "nothing was committed", now);
+        state.markUnfit(state, log ? "its Log stalled" : disk ? "its disk stalled" : "nothing was committed", now);
         campaign(winner, now);
         return true;
     }
@@ -299,8 +295,10 @@ final class TransferCoordinator {
         }
         Peer fit = SuccessorRule.best(heard, VoterStatus::isFit).orElse(null);
         Peer ready = replays(now) ? SuccessorRule.appliedMore(inherited, heard).orElse(null) : null;
+        boolean folds = state.stalls.foldsCrawl(now) && !state.slowFolds.isGroupsWork(now);
         // While voters cannot announce that they are unfit, a node that is unfit stays, or slow ones would rotate.
-        String crawl = state.announcesFitness() || state.fitness.isFit(now) ? state.stalls.crawl(now) : null;
+        boolean crawls =
+                (folds || state.stalls.diskCrawls(now)) && (state.announcesFitness() || state.fitness.isFit(now));
         Peer better = higherPriority != null ? higherPriority : withMoreSpace(now);
         if (state.stalls.machineHangs(now)) {
             String fold = state.stalls.currentFold();
@@ -313,19 +311,18 @@ final class TransferCoordinator {
                                     : fold),
                     ahead);
             if (ahead != null) {
-                state.markUnfit("a fold or query stalled", now);
+                state.markUnfit(state.longSteps, "a fold or query stalled", now);
                 giveWay(ahead, now);
             }
         } else if (ready != null) {
             reportStuck("This node is still applying the log from before its election.", ready);
             giveWay(ready, now);
-        } else if (fit != null && crawl != null) {
+        } else if (fit != null && crawls) {
+            String crawl = folds ? "its folds were slow" : "its disk fell behind the quorum";
             reportStuck(
                     "This node is a slow leader, because " + crawl + ". Check its disk, and what its folds wait for.",
                     fit);
-            state.markUnfit(crawl, now);
-            giveWay(fit, now);
-        } else if (fit != null && state.fitness.hasSpreadSince(electedAt, now)) {
+            state.markUnfit(folds ? state.slowFolds : state, crawl, now);
             giveWay(fit, now);
         } else if (better != null && (state.pause == 0 || now - state.pausedAt >= state.pause)) {
             state.pause = Fitness.nextPause(

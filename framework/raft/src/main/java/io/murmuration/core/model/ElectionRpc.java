@@ -51,12 +51,27 @@ public sealed interface ElectionRpc extends Rpc {
      * @param round the number of the heartbeat round within this term
      * @param doze whether the group is idle and the leader wants to become quiescent: it then sends heartbeats rarely,
      *     and its node's liveness messages replace them
+     * @param slow how the leader's Machine is slow; always {@link Slowness#NONE} below feature level 8
      */
-    record Heartbeat(long term, long round, boolean doze) implements ElectionRpc {
+    record Heartbeat(long term, long round, boolean doze, Slowness slow) implements ElectionRpc {
+        /** A heartbeat of a leader that is not slow. */
+        public Heartbeat(long term, long round, boolean doze) {
+            this(term, round, doze, Slowness.NONE);
+        }
+
         /** A heartbeat of a group that is not quiescent. */
         public Heartbeat(long term, long round) {
             this(term, round, false);
         }
+    }
+
+    /** What is about to make a leader give way. The order is part of the wire format. */
+    enum Slowness {
+        NONE,
+        /** One fold or query takes long. */
+        LONG_STEP,
+        /** Several folds in a row are slow. */
+        SLOW_FOLDS
     }
 
     /**

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.core.election.Beats.Says;
 import io.murmuration.core.model.ElectionRpc.Heartbeat;
 import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
+import io.murmuration.core.model.ElectionRpc.Slowness;
 import io.murmuration.core.model.ElectionRpc.VoteReply;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
@@ -17,6 +18,7 @@ import io.murmuration.core.model.HandOverStep.Wanted;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Fitness;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -153,30 +155,84 @@ final class FitToLeadTest {
     }
 
     @Test
-    void aHealthyLeaderGivesWayOnlyOnceTwoOtherGroupsOfItsNodeHaveStalled() {
+    void stallsInOtherGroupsMoveNoHealthyLeader() {
+        beats.pass(T, applied(9), N3_FIT);
         stallIn("one");
-        beats.pass(T.multipliedBy(3), applied(9), N3_FIT);
-        stallIn("one");
-        beats.pass(T.multipliedBy(3), applied(9), N3_FIT);
-        assertThat(chosen()).isEmpty();
-
-        beats.pass(T, applied(9), N2_UNFIT, N3_UNFIT);
         stallIn("two");
-        beats.pass(T.multipliedBy(3), applied(9), N2_UNFIT, N3_UNFIT);
-        assertThat(chosen()).isEmpty();
-
-        beats.pass(T, applied(9), N2_UNFIT, N3_FIT);
-        assertThat(chosen()).containsExactly(N3);
-    }
-
-    @Test
-    void aNodeThatWasUnfitBeforeItsElectionKeepsTheLeadership() {
-        node.stalled("one", "", T.toNanos(), leader.now - 2);
-        node.stalled("two", "", T.toNanos(), leader.now - 1);
 
         beats.pass(T.multipliedBy(20), applied(9), N3_FIT);
 
         assertThat(chosen()).isEmpty();
+    }
+
+    @Test
+    void foldsThatWereSlowUnderThePredecessorAreToleratedWhileTheyRecur() {
+        leadsAfter(Slowness.SLOW_FOLDS, T);
+
+        for (int burst = 0; burst < 3; burst++) {
+            slowFolds(5, N3_FIT);
+            beats.pass(T.multipliedBy(SlowLeaders.REMEMBERED_TIMEOUTS / 2), applied(9), N3_FIT);
+        }
+        assertThat(chosen()).isEmpty();
+
+        beats.pass(T.multipliedBy(SlowLeaders.REMEMBERED_TIMEOUTS / 2), applied(9), N3_FIT);
+        slowFolds(4, N3_FIT);
+        assertThat(chosen()).containsExactly(N3);
+    }
+
+    @Test
+    void aPredecessorThatWasSlowLongAgoExcusesNothing() {
+        leadsAfter(Slowness.SLOW_FOLDS, T.multipliedBy(Fitness.UNFIT_TIMEOUTS));
+
+        slowFolds(4, N3_FIT);
+
+        assertThat(chosen()).containsExactly(N3);
+    }
+
+    @Test
+    void aLongFoldOfThePredecessorExcusesOnlyLongFolds() {
+        leadsAfter(Slowness.LONG_STEP, T);
+        assertThat(leader.election.isReplaceable(leader.now)).isTrue();
+        slowFolds(4, N3_FIT);
+        assertThat(chosen()).containsExactly(N3);
+
+        beats.pass(T.multipliedBy(5), election -> election.logPulse(END, 9, false, 9, leader.now), N3_FIT);
+        assertThat(leader.election.isReplaceable(leader.now)).isFalse();
+    }
+
+    @Test
+    void aStallInWorkThatIsKnownToBeSlowLeavesNoMark() {
+        leadsAfter(Slowness.LONG_STEP, T);
+
+        Says ahead = new Says(N3, END, 10, true, 0);
+        beats.pass(T.multipliedBy(5), election -> election.logPulse(END, 9, false, 9, leader.now), ahead);
+
+        assertThat(chosen()).containsExactly(N3);
+        assertThat(node.isFit(leader.now)).isTrue();
+    }
+
+    @Test
+    void aNodeIsFitAgainOnceItsSuccessorsAreAsSlowInEachGroup() {
+        slowFolds(4, N3_FIT);
+        stallIn("another group");
+        node.withdraw("another group");
+        leader.receivesAndSettles(N3, new Heartbeat(2, 1));
+        assertThat(node.isFit(leader.now)).isFalse();
+
+        leader.receivesAndSettles(N3, new Heartbeat(2, 2, false, Slowness.SLOW_FOLDS));
+        assertThat(node.isFit(leader.now)).isTrue();
+    }
+
+    @Test
+    void aLeaderAnnouncesItsSlownessOnlyFromLevelEight() {
+        slowFolds(3, N3_UNFIT);
+        assertThat(announcedSlowness()).containsOnly(Slowness.NONE, Slowness.SLOW_FOLDS);
+
+        leader.members = Rig.THREE;
+        leader.election.membersChanged(Rig.THREE, true, leader.now);
+        beats.all.clear();
+        slowFolds(3, N3_UNFIT);
+        assertThat(announcedSlowness()).containsOnly(Slowness.NONE);
     }
 
     @Test
@@ -293,6 +349,22 @@ final class FitToLeadTest {
         }
 
         assertThat(chosen()).hasSize(4);
+    }
+
+    /** Follows a slow leader, succeeds it, and leads for some time. */
+    private void leadsAfter(Slowness slow, Duration time) {
+        leader.receivesAndSettles(N2, new Heartbeat(leader.term() + 1, 1, false, slow));
+        leader.standsUntilCandidate();
+        leader.receives(N2, new VoteReply(leader.term(), true));
+        beats.pass(time, applied(9), N3_FIT);
+    }
+
+    private List<Slowness> announcedSlowness() {
+        return beats.only(Effect.Send.class).stream()
+                .map(Effect.Send::message)
+                .filter(Heartbeat.class::isInstance)
+                .map(message -> ((Heartbeat) message).slow())
+                .toList();
     }
 
     /** Each fold takes 2 T, after which the Machine answers its probe. */

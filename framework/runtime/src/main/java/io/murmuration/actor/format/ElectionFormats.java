@@ -7,6 +7,7 @@ import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
 import io.murmuration.core.model.ElectionRpc.PreVote;
 import io.murmuration.core.model.ElectionRpc.PreVoteReply;
 import io.murmuration.core.model.ElectionRpc.RequestVote;
+import io.murmuration.core.model.ElectionRpc.Slowness;
 import io.murmuration.core.model.ElectionRpc.VoteReply;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.FoundingRpc.BootstrapProbe;
@@ -19,6 +20,8 @@ import java.util.List;
 
 /** The binary formats of election and bootstrap messages. */
 final class ElectionFormats {
+    private static final List<Slowness> SLOWNESSES = List.of(Slowness.values());
+
     private ElectionFormats() {}
 
     /** {@return a format for each {@link ElectionRpc}} */
@@ -90,11 +93,17 @@ final class ElectionFormats {
     private static void write(BinaryOutput out, Heartbeat message) {
         out.number(message.term());
         out.number(message.round());
-        out.flag(message.doze());
+        out.octet(SLOWNESSES.indexOf(message.slow()) << 1 | (message.doze() ? 1 : 0));
     }
 
     private static Heartbeat heartbeat(BinaryInput in) {
-        return new Heartbeat(in.number(), in.number(), in.flag());
+        long term = in.number();
+        long round = in.number();
+        int bits = in.octet();
+        if (bits >> 1 >= SLOWNESSES.size()) {
+            throw new MalformedException("A heartbeat has the unknown flags " + bits);
+        }
+        return new Heartbeat(term, round, (bits & 1) == 1, SLOWNESSES.get(bits >> 1));
     }
 
     private static void write(BinaryOutput out, HeartbeatReply message) {

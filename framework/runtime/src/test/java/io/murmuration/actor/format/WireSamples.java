@@ -212,6 +212,11 @@ public final class WireSamples {
         bodies.put("VoteReply refused", new ElectionRpc.VoteReply(5, false));
         bodies.put("Heartbeat", new ElectionRpc.Heartbeat(4, 1000, false));
         bodies.put("Heartbeat of a group that is to doze", new ElectionRpc.Heartbeat(4, 1000, true));
+        bodies.put(
+                "Heartbeat in a long step", new ElectionRpc.Heartbeat(4, 1000, false, ElectionRpc.Slowness.LONG_STEP));
+        bodies.put(
+                "Heartbeat after slow folds",
+                new ElectionRpc.Heartbeat(4, 1000, false, ElectionRpc.Slowness.SLOW_FOLDS));
         bodies.put("HeartbeatReply healthy", new ElectionRpc.HeartbeatReply(4, 1000, last, 16, true, 100));
         bodies.put("HeartbeatReply dozing", new ElectionRpc.HeartbeatReply(4, 1000, last, 17, true, 0, true));
         bodies.put("HeartbeatReply ill", new ElectionRpc.HeartbeatReply(4, 1000, last, 0, false, 0));

@@ -1,6 +1,8 @@
 package io.murmuration.core.model.time;
 
+import java.util.HashSet;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,27 +18,23 @@ public final class Fitness {
 
     private long span;
     private long until;
-    private @Nullable Object lastGroup;
+    private final Set<Object> marks = new HashSet<>();
     private String cause = "";
-    /** When a stall last followed one in another group. */
-    private long spreadAt = Deadline.NEVER;
 
-    /**
-     * A leader on this node gives way.
-     *
-     * @param group any object that stands for the group
-     * @param why a clause that names the stall
-     */
-    public synchronized void stalled(Object group, String why, long timeout, long now) {
-        if (!isFit(now)) {
-            spreadAt = group.equals(lastGroup) ? spreadAt : now;
-        } else {
+    /** A leader on this node gives way. The mark is any object that stands for the stall, and the clause names it. */
+    public synchronized void stalled(Object mark, String why, long timeout, long now) {
+        if (isFit(now)) {
             span = nextPause(UNFIT_TIMEOUTS * timeout, DOUBLINGS_MAX, span, now - until);
-            spreadAt = Deadline.NEVER;
+            marks.clear();
         }
         until = now + span;
-        lastGroup = group;
+        marks.add(mark);
         cause = why;
+    }
+
+    /** A stall has turned out not to be due to this node, which is fit again unless it has had another. */
+    public synchronized void withdraw(Object mark) {
+        span = marks.remove(mark) && marks.isEmpty() ? 0 : span;
     }
 
     /** Doubles the last pause, unless there was none or it has been over for four times its length. */
@@ -51,11 +49,6 @@ public final class Fitness {
 
     public synchronized boolean isFit(long now) {
         return span == 0 || now - until >= 0;
-    }
-
-    /** Whether a second group has stalled after a given time, which shows that the cause is the node. */
-    public synchronized boolean hasSpreadSince(long since, long now) {
-        return spreadAt != Deadline.NEVER && spreadAt - since > 0 && !isFit(now);
     }
 
     /** A clause that says why this node is unfit, and for how much longer; null if it is fit. */
