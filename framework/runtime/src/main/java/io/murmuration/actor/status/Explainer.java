@@ -20,6 +20,7 @@ import io.murmuration.core.election.NoLeaderReason;
 import io.murmuration.core.election.Role;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.FollowerView;
+import io.murmuration.core.log.HoldReason;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.DiskLevel;
@@ -478,7 +479,8 @@ public final class Explainer {
                         Kind.OVERLOADED,
                         "This leader refused commands " + seconds(leading.refusedAsLate())
                                 + " ago, because it could not answer them within their timeouts."
-                                + " Reduce the load, make the folds faster, or check the disks." + hold(leading));
+                                + hold(leading) + " Reduce the load, or " + remedy(leading.heldBy())
+                                + ". To see whether this node is the cause, run \"murmuration transfer\".");
             }
             return;
         }
@@ -497,6 +499,15 @@ public final class Explainer {
                         room.usage().bytesMax(),
                         log.snapshot(),
                         log.last().index()));
+    }
+
+    private static String remedy(@Nullable HoldReason reason) {
+        String folds = "make the folds faster";
+        String commits = "check this node's network links and the followers' disks";
+        if (reason == HoldReason.FOLDS || reason == HoldReason.DRY_RUN) {
+            return folds;
+        }
+        return reason == HoldReason.PIPELINE || reason == HoldReason.COMMITS ? commits : folds + ", or " + commits;
     }
 
     private static @Nullable Heard heard(View election, Peer peer) {

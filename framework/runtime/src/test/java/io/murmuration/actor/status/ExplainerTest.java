@@ -11,6 +11,7 @@ import io.murmuration.core.client.Client;
 import io.murmuration.core.client.ClientSettings;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.client.Request;
+import io.murmuration.core.log.HoldReason;
 import io.murmuration.core.log.Logs;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.LogRpc;
@@ -471,6 +472,21 @@ class ExplainerTest {
                 .contains("murmuration.log-bytes-max (2,000)");
         situation.runs(T.multipliedBy(11));
         assertThat(situation.sentences(Kind.OVERLOADED)).isEmpty();
+    }
+
+    @Test
+    void namesWhatAStandingQueueWaitsForAndSuggestsATransfer() {
+        assertThat(overloaded(HoldReason.DRY_RUN))
+                .contains("because the leader is still folding", "make the folds faster.", "murmuration transfer");
+        assertThat(overloaded(HoldReason.PIPELINE))
+                .contains("this node's network links and the followers' disks", "murmuration transfer")
+                .doesNotContain("folds");
+    }
+
+    private static String overloaded(HoldReason reason) {
+        Situation situation = Situation.leading();
+        situation.refusesFor = reason;
+        return situation.sentence(Kind.OVERLOADED);
     }
 
     /** A real Gateway core on n1 that has received one request. */

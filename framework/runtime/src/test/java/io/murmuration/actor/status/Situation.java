@@ -16,7 +16,9 @@ import io.murmuration.core.election.Effect.Resign;
 import io.murmuration.core.election.Election;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.log.Effect;
+import io.murmuration.core.log.HoldReason;
 import io.murmuration.core.log.LogSettings;
+import io.murmuration.core.log.LogView;
 import io.murmuration.core.log.Logs;
 import io.murmuration.core.log.Moment;
 import io.murmuration.core.log.ReplicatedLog;
@@ -63,6 +65,9 @@ public final class Situation {
     Predicate<LogRpc> arrives = message -> true;
     /** The nodes whose Log neither receives nor sends. */
     final Set<String> logCut = new HashSet<>();
+
+    /** If set, n1 reports that it has just refused commands, after its queue has waited T for this reason. */
+    HoldReason refusesFor;
 
     boolean logHangs;
     boolean foldHangs;
@@ -186,7 +191,9 @@ public final class Situation {
                 "",
                 gateway,
                 election.view(now),
-                logs.get("n1").view(now),
+                refusesFor == null
+                        ? logs.get("n1").view(now)
+                        : refusing(logs.get("n1").view(now)),
                 new StatusPart.OfMachine(applied, 0, hasState, false, ManagedView.EMPTY),
                 snapshots,
                 notices,
@@ -194,6 +201,34 @@ public final class Situation {
                 List.of(),
                 "",
                 "");
+    }
+
+    private LogView refusing(LogView log) {
+        LogView.Leading leading = new LogView.Leading(
+                null,
+                null,
+                null,
+                -1,
+                0,
+                refusesFor,
+                T.toNanos(),
+                log.leading().followers(),
+                List.of(),
+                List.of(),
+                false,
+                null,
+                List.of());
+        return new LogView(
+                log.last(),
+                log.durable(),
+                log.commit(),
+                log.snapshot(),
+                log.room(),
+                log.oldestWrite(),
+                log.members(),
+                null,
+                null,
+                leading);
     }
 
     List<String> sentences(Finding.Kind kind) {
