@@ -120,24 +120,22 @@ public final class FoldTimer implements FoldMonitor {
 
     /** Ends a step and begins the next. Applying logged results counts as folding. */
     synchronized void step(boolean folds, long now) {
-        if (thread != null && now - stepAt >= SLOW_TIMEOUTS * timeout) {
-            endedSlowly(fold, now - stepAt, now);
+        long nanos = now - stepAt;
+        if (thread != null && nanos >= SLOW_TIMEOUTS * timeout) {
+            slow = fold == null ? slow : String.format(Locale.ROOT, "%s took %,d ms", fold.name(), nanos / 1_000_000);
+            if (fold == null ? !folding : fold.dryRun()) {
+                // It grows in steps, so that one long hang does not hide the next for as long.
+                long before = now - allowedUntil < 0 ? allowance : 0;
+                long limit = Math.max(2 * COMPUTING_TIMEOUTS * timeout, 4 * before);
+                allowance = Math.max(before, Math.min(2 * nanos, limit));
+                allowedUntil = now + REMEMBERED * nanos;
+            }
         }
         fold = null;
         folding = folds;
         stepAt = now;
         workedAt = now;
         progress.step();
-    }
-
-    private void endedSlowly(@Nullable Fold ended, long nanos, long now) {
-        slow = ended == null ? slow : String.format(Locale.ROOT, "%s took %,d ms", ended.name(), nanos / 1_000_000);
-        if (ended == null ? !folding : ended.dryRun()) {
-            // It grows in steps, so that one long hang does not hide the next for as long.
-            long before = now - allowedUntil < 0 ? allowance : 0;
-            allowance = Math.max(before, Math.min(2 * nanos, Math.max(2 * COMPUTING_TIMEOUTS * timeout, 4 * before)));
-            allowedUntil = now + REMEMBERED * nanos;
-        }
     }
 
     @Override

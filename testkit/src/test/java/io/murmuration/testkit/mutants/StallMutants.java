@@ -68,7 +68,7 @@ final class StallMutants {
                         .patch("core/apply/leader/Admission.java", "unfinished.refusal(next, state)", "null")
                         .caughtByUnitTest(unfinished + "anOverdueCommandIsRefusedUntilItsReportExpires"),
                 Mutant.of("slow dry run forgotten", "stalls", "a slow timer rotates the leadership for ever")
-                        .patch("actor/FoldTimer.java", "ended.dryRun()", "false")
+                        .patch("actor/FoldTimer.java", "!folding : fold.dryRun()", "!folding : false")
                         .caughtByUnitTest(timer + "aDryRunOfAnyLengthIsToleratedInTheEnd"));
     }
 
@@ -120,7 +120,7 @@ final class StallMutants {
                         .patch(state, "announcesFitness() ? HeartbeatReply.UNFIT : 0", "HeartbeatReply.UNFIT")
                         .caughtByUnitTest(test + "whileEarlierReleasesMayLeadAnUnfitNodeOnlyWithdrawsItsPriority"),
                 Mutant.of("slow folds count as progress", "fitness", "a leader that crawls stays leader")
-                        .patch(TRANSFER, "fit != null && crawls", "false")
+                        .patch(TRANSFER, "(folds || state.stalls.diskCrawls(now))", "false")
                         .caughtByUnitTest(test + "aLeaderGivesWayAfterThreeSlowFoldsInARow"),
                 Mutant.of("slow queries count as slow folds", "fitness", "a busy leader gives its leadership away")
                         .patch("core/election/Election.java", "state.stalls.machineIsNotFolding(now);", "")

@@ -62,9 +62,8 @@ final class ElectionState {
 
     CatchUps catchUps = new CatchUps();
     Fitness fitness = new Fitness();
-    final SlowLeaders longSteps = new SlowLeaders(SlowLeaders.REMEMBERED_TIMEOUTS);
-    /** A successor meets such folds at once, so later ones are no evidence. */
-    final SlowLeaders slowFolds = new SlowLeaders(Fitness.UNFIT_TIMEOUTS);
+    final SlowLeaders longSteps = new SlowLeaders();
+    final SlowLeaders slowFolds = new SlowLeaders();
     /** Whether the stall that made this replica give way has yet to end. */
     boolean stalledAsLeader;
 

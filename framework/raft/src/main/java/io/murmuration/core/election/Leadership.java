@@ -256,7 +256,7 @@ final class Leadership {
     }
 
     boolean hasFitVoter(long now) {
-        return transfers.hasFitVoter(now);
+        return transfers.fitVoter(now) != null;
     }
 
     /** This node is shutting down. */

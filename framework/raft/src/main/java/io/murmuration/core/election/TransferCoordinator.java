@@ -148,9 +148,11 @@ final class TransferCoordinator {
         return state.catchUps.includes(voter.node(), now) ? Standing.CATCHING_UP_ELSEWHERE : Standing.FIT;
     }
 
-    /** Whether another voter is known to be fit. */
-    boolean hasFitVoter(long now) {
-        return state.announcesFitness() && voters.apply(now).stream().anyMatch(VoterStatus::isFit);
+    /** The best voter that is known to be fit. Slow leaders would rotate if voters could not say that they are not. */
+    @Nullable
+    Peer fitVoter(long now) {
+        return SuccessorRule.best(voters.apply(now), voter -> voter.isFit() && state.announcesFitness())
+                .orElse(null);
     }
 
     /** Whether no transfer is in progress or pending. */
@@ -197,7 +199,7 @@ final class TransferCoordinator {
         if (state.prioritySuspended
                 && to != null
                 && named.stream().anyMatch(voter -> voter.said().isUnfit())
-                && hasFitVoter(now)) {
+                && fitVoter(now) != null) {
             // A drain names the voters in turn.
             answer(new HandOverStep.Nobody(to + " is unfit to lead, so this drained node prefers another voter."
                     + " Choose that one, or cancel the drain."));
@@ -293,12 +295,9 @@ final class TransferCoordinator {
         if (now - retryAt < 0) {
             return;
         }
-        Peer fit = SuccessorRule.best(heard, VoterStatus::isFit).orElse(null);
+        Peer fit = fitVoter(now);
         Peer ready = replays(now) ? SuccessorRule.appliedMore(inherited, heard).orElse(null) : null;
         boolean folds = state.stalls.foldsCrawl(now) && !state.slowFolds.isGroupsWork(now);
-        // While voters cannot announce that they are unfit, a node that is unfit stays, or slow ones would rotate.
-        boolean crawls =
-                (folds || state.stalls.diskCrawls(now)) && (state.announcesFitness() || state.fitness.isFit(now));
         Peer better = higherPriority != null ? higherPriority : withMoreSpace(now);
         if (state.stalls.machineHangs(now)) {
             String fold = state.stalls.currentFold();
@@ -317,7 +316,7 @@ final class TransferCoordinator {
         } else if (ready != null) {
             reportStuck("This node is still applying the log from before its election.", ready);
             giveWay(ready, now);
-        } else if (fit != null && crawls) {
+        } else if (fit != null && (folds || state.stalls.diskCrawls(now))) {
             String crawl = folds ? "its folds were slow" : "its disk fell behind the quorum";
             reportStuck(
                     "This node is a slow leader, because " + crawl + ". Check its disk, and what its folds wait for.",

@@ -309,10 +309,9 @@ final class FitToLeadTest {
     }
 
     @Test
-    void aSlowLeaderThatIsUnfitStaysWhileTheVotersCannotSayWhetherTheyAre() {
+    void aSlowLeaderStaysWhileTheVotersCannotSayWhetherTheyAreFit() {
         leader.members = Rig.THREE;
         leader.election.membersChanged(Rig.THREE, true, leader.now);
-        stallIn("another group");
 
         slowFolds(20, N3_FIT);
 

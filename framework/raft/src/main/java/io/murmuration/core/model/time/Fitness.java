@@ -1,7 +1,6 @@
 package io.murmuration.core.model.time;
 
 import java.util.HashSet;
-import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -54,12 +53,6 @@ public final class Fitness {
     /** A clause that says why this node is unfit, and for how much longer; null if it is fit. */
     public synchronized @Nullable String problem(long now) {
         long seconds = (until - now + 999_999_999) / 1_000_000_000;
-        return isFit(now)
-                ? null
-                : String.format(
-                        Locale.ROOT,
-                        "%s while it led (it is tried again in %,d s, or after a restart)",
-                        cause,
-                        seconds);
+        return isFit(now) ? null : cause + " while it led (it is tried again in " + seconds + " s, or after a restart)";
     }
 }
