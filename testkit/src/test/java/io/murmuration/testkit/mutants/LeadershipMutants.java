@@ -78,8 +78,8 @@ final class LeadershipMutants {
                 Mutant.of("transfer without catch-up", "thesis 3.10", "a node that lacks entries is asked to campaign")
                         .patch(
                                 "core/log/LeadershipTransfer.java",
-                                "if (phase == Phase.LEVELLING && to != null && level(to)) {",
-                                "if (phase == Phase.LEVELLING && to != null) {")
+                                "replication.counted(to) == state.tail().lastIndex()",
+                                "true")
                         .caughtByUnitTest(HAND_OVERS + "proposalsAreHeldBeforeAndAfterTheTargetCatchesUp"),
                 Mutant.of("proposals accepted during a transfer", "thesis 3.10", "the target never catches up")
                         .patch("core/log/BatchGate.java", "holders.transfer().holdsBack()", "false")

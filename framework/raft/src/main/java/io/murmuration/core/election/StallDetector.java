@@ -276,24 +276,14 @@ final class StallDetector {
      * next probe.
      */
     boolean settled(long now) {
-        mayBeAskedAgain(log, now);
-        mayBeAskedAgain(machine, now);
-        return !waits() && !owes(log, now) && !owes(machine, now);
+        log.ever &= log.waits || now - log.at < timeout / 20;
+        machine.ever &= machine.waits || now - machine.at < timeout / 20;
+        return !waits() && log.answered && machine.answered && !isLate(log, now) && !isLate(machine, now);
     }
 
     /** Whether work is known to be waiting for the disk, a majority or the fold. */
     boolean waits() {
         return disk.waits || fold.waits || majority.waits;
-    }
-
-    private void mayBeAskedAgain(Probe probe, long now) {
-        if (!probe.waits && now - probe.at >= timeout / 20) {
-            probe.ever = false;
-        }
-    }
-
-    private boolean owes(Probe probe, long now) {
-        return !probe.answered || isLate(probe, now);
     }
 
     private boolean isLate(Probe probe, long now) {

@@ -119,7 +119,9 @@ final class LeadershipTransfer {
             matched = replication.counted(to);
             until = Deadline.earlier(now + state.settings().timeoutNanos(), holdUntil);
         }
-        if (phase == Phase.LEVELLING && to != null && level(to)) {
+        if (phase == Phase.LEVELLING
+                && to != null
+                && replication.counted(to) == state.tail().lastIndex()) {
             phase = Phase.CAMPAIGNING;
             state.emit(new Effect.HandOver(term, new HandOverStep.Level(to)));
         }
@@ -259,10 +261,6 @@ final class LeadershipTransfer {
         }
         return Math.max(
                 0, state.tail().bytesAfter(progress.match()) - state.tail().bytesAfter(state.commit()));
-    }
-
-    private boolean level(Peer to) {
-        return replication.counted(to) == state.tail().lastIndex();
     }
 
     private @Nullable Peer voter(String node) {
