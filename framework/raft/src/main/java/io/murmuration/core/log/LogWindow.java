@@ -42,6 +42,7 @@ final class LogWindow {
     private long latency;
     private long latencyBefore;
     private long fixedNanos = Long.MAX_VALUE;
+    private double limitByCommit = Integer.MAX_VALUE;
     private double limitByLatency = Integer.MAX_VALUE;
 
     // The first of the consecutive commits that were too slow.
@@ -70,8 +71,9 @@ final class LogWindow {
         double perNano = recent.count / Math.max(1, recent.nanos);
         int byFolds =
                 Math.max(ENTRIES_MIN, (int) ((unit / 5.0 + 2.0 * Math.min(commitNanos, commitNanosBefore)) * perNano));
-        int byLatency =
-                Math.max(ENTRIES_MIN, (int) Math.max(limitByLatency, Math.min(FEW_ENTRIES, unit / 25.0 * perNano)));
+        // A wait for a thread shortens only folds that take time themselves.
+        double shared = Math.max(limitByLatency, unit / 100.0 * perNano);
+        int byLatency = Math.max(ENTRIES_MIN, (int) Math.min(limitByCommit, shared));
         long room = Math.min(byFolds / 2, Math.min(byFolds, byLatency) - unapplied);
         full = room <= 0;
         return full ? 0 : (int) room;
@@ -129,6 +131,7 @@ final class LogWindow {
         if (timed != 0 && index >= timed) {
             latencyBefore = latency;
             latency = now - beganAt;
+            limitByCommit = Math.max(FEW_ENTRIES, fitting(commitNanos));
             limitByLatency = fitting(latency);
             timed = 0;
             beganAt = Deadline.NEVER;

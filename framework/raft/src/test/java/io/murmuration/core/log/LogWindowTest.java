@@ -58,6 +58,13 @@ final class LogWindowTest {
     }
 
     @Test
+    void aWaitForAThreadDoesNotShrinkTheBatchesOfCheapFolds() {
+        rounds(30, 2, 0, 0);
+        queryMillis = 600;
+        assertThat(rounds(10, 2, 0, 0)).isEqualTo(1_000);
+    }
+
+    @Test
     void onePauseDoesNotOpenTheWindow() {
         int before = rounds(10, 2, 0, 10);
         rounds(1, 5_000, 0, 10);
