@@ -16,6 +16,7 @@ public interface FeedAccess extends ClientDetails {
     String node();
 
     /** The number of shards. */
+    @Override
     int shards();
 
     /** Whether this node leads a shard. */
