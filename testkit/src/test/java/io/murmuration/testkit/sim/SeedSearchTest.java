@@ -34,7 +34,7 @@ final class SeedSearchTest {
     private static final long WAITERS_EXTENDED_SEEDS = 10;
     private static final long ENTITIES_QUICK_SEEDS = 4;
     private static final long ENTITIES_EXTENDED_SEEDS = 24;
-    private static final long SHARDED_ENTITIES_EXTENDED_SEEDS = 5;
+    private static final long SHARDED_ENTITIES_EXTENDED_SEEDS = 12;
     private static final long SHARDED_TABLES_EXTENDED_SEEDS = 3;
     private static final long SHARDED_FEED_EXTENDED_SEEDS = 3;
     private static final long ARCHIVE_QUICK_SEEDS = 6;
