@@ -30,7 +30,7 @@ final class OverloadMutants {
                         .patch("core/log/Proposals.java", "Kind.of(fresh)", "Kind.CALLER")
                         .caughtByUnitTest(PEAKS + "patientCallersOfAnotherNodeLetOtherShardsIn"),
                 Mutant.of("gateway keeps other shards behind a batch job", SOURCE, "none of their attempts is sent")
-                        .patch("core/client/Client.java", "request.essential() ? 1 : 0", "0")
+                        .patch("core/client/Client.java", "apart ? 1 : 0", "0")
                         .caughtByUnitTest(PEAKS + "patientCallersBehindTheSendWindowLetOtherShardsIn"),
                 Mutant.of("admission ignores time", SOURCE, "every command is applied after its timeout")
                         .patch("core/log/DeadlineCheck.java", "if (due != null) {", "if (false) {")

@@ -4,6 +4,7 @@ import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -71,10 +72,13 @@ public final class Client {
     public List<Effect> ask(Request request, Encoded command, long now) {
         List<Effect> out = new ArrayList<>(0);
         if (admit(request, out)) {
-            if (request.essential() && sessions.length == 1) {
+            // An intervention also ends the caching of its session's replies, on which a purge relies.
+            boolean apart = request.essential()
+                    && (SystemCommand.of(command) == null || !sessions[0].open().isEmpty());
+            if (apart && sessions.length == 1) {
                 sessions = new CommandTracker[] {sessions[0], new CommandTracker(settings, search, random)};
             }
-            sessions[request.essential() ? 1 : 0].ask(request, command, now, out);
+            sessions[apart ? 1 : 0].ask(request, command, now, out);
             flushSoon(out);
         }
         return out;

@@ -653,11 +653,10 @@ class GatewayTest {
         CompletionStage<Void> first = submitter.intervene(discard, Duration.ofMinutes(1));
         assertThat(first).isNotDone();
         assertThat(submitter.intervene(discard, Duration.ofMinutes(1))).isCompletedExceptionally();
-        full.answer("n2", new Opened(full.next("n2", Open.class).gatewayId(), 41));
         Propose sent = full.next("n2", Propose.class);
-        assertThat(sent.session()).isEqualTo(41);
+        assertThat(sent.session()).isEqualTo(40);
 
-        full.reply(sent, 1, Reply.Replied.VOID);
+        full.reply(sent, 2, Reply.Replied.VOID);
         assertThat(first).succeedsWithin(Duration.ofSeconds(30));
         assertThat(submitter.intervene(discard, Duration.ofMinutes(1))).isNotDone();
     }
