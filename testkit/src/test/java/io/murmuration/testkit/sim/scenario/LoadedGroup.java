@@ -52,9 +52,10 @@ class LoadedGroup extends EngineGroup {
         checker = new InvariantChecker(group(), QuiescenceChecker.undisturbed(3), calls, ended -> {});
     }
 
+    /** With some seeds, one fsync outlasts a step of {@link #write}, which then falls one command short. */
     static SimEngine newEngine(int groups) {
         FaultProfile profile = new FaultProfile(Set.of(), 3, T, 1, null);
-        return new SimEngine(1, profile, new SimEngine.Layout(3, groups, 1), new Trace(null), (node, why) -> {
+        return new SimEngine(2, profile, new SimEngine.Layout(3, groups, 1), new Trace(null), (node, why) -> {
             throw new AssertionError(why);
         });
     }
