@@ -132,7 +132,41 @@ final class StopRuleTest {
         finding(replica("n3"), "UNREADABLE_ENTITIES", "n3");
 
         assertThat(reasons("n1")).containsOnly("g UNREADABLE_ENTITIES");
-        assertThat(List.of("n2", "n3", "n4")).allMatch(node -> reasons(node).isEmpty());
+        assertThat(List.of("n2", "n3")).allMatch(node -> reasons(node).isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UNREADABLE_ENTITIES", "UNREADABLE_VALUES"})
+    void aFailureToReadHoldsNodesOutsideItsGroupUnlessNoVoterReadsIt(String kind) {
+        group("g", "n1", "n2", "n3");
+        group("h", "n4", "n5", "n6");
+        finding(replica("n1"), kind, "n1");
+        assertThat(reasons("n4")).containsExactly("g " + kind);
+
+        finding(replica("n2"), kind, "n2");
+        finding(replica("n3"), kind, "n3");
+        assertThat(List.of("n1", "n4")).allMatch(node -> reasons(node).isEmpty());
+    }
+
+    @Test
+    void anEntityThatNoVoterReadsDoesNotLetARolloutPassANewFailure() {
+        group("g", "n1", "n2", "n3");
+        group("old", "n1", "n2", "n3");
+        List.of("n1", "n2", "n3").forEach(node -> finding(nodes.get(node).get("old"), "UNREADABLE_ENTITIES", node));
+        finding(replica("n1"), "UNREADABLE_ENTITIES", "n1");
+
+        assertThat(reasons("n2")).containsExactly("g UNREADABLE_ENTITIES");
+        assertThat(reasons("n1")).isEmpty();
+    }
+
+    @Test
+    void twoNodesWithUnreadableValuesInDifferentGroupsDoNotHoldEachOther() {
+        group("g", "n1", "n2", "n3");
+        group("h", "n4", "n5", "n6");
+        finding(replica("n1"), "UNREADABLE_VALUES", "n1");
+        finding(nodes.get("n4").get("h"), "UNREADABLE_VALUES", "n4");
+
+        assertThat(List.of("n1", "n4")).allMatch(node -> reasons(node).isEmpty());
     }
 
     @ParameterizedTest

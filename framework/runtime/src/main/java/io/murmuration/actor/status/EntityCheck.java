@@ -1,10 +1,13 @@
 package io.murmuration.actor.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.actor.status.NodeReport.ReplicaReport;
 import io.murmuration.actor.status.StopRule.Blocker;
 import io.murmuration.actor.status.StopRule.Reason;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,36 +52,61 @@ public record EntityCheck(
 
     /**
      * A node that cannot read entities itself is not held, because its restart is the remedy. Nor is a replica that is
-     * out of service, because the other node cannot stop before it is back.
+     * out of service, because the other node cannot stop before it is back. What no voter of a group reads says nothing
+     * about a release, so it neither holds nor exempts a node.
      */
     static List<Blocker> blockers(NodeReport own, Collection<NodeReport> all) {
-        if (own.entities().needsAnotherRelease()) {
+        if (needsAnotherRelease(own, all)) {
             return List.of();
         }
         return all.stream()
                 .filter(other -> !other.node().equals(own.node()))
-                .flatMap(other -> own.replicas().stream()
-                        .filter(replica -> serves(own, replica) && hosts(other, replica.group()))
+                .flatMap(other -> other.replicas().stream()
+                        .filter(replica -> holds(other, replica, own, all))
                         .flatMap(replica -> Stream.ofNullable(
                                 other.entities().blocker(other.node(), replica.group(), own.entities()))))
                 .toList();
     }
 
-    boolean needsAnotherRelease() {
-        return !unreadable.isEmpty() || !incompatible.isEmpty();
+    /** A failure also holds a healthy node outside its group, because the next step of the rollout would fail alike. */
+    private static boolean holds(NodeReport other, ReplicaReport replica, NodeReport own, Collection<NodeReport> all) {
+        if (own.replicas().stream().anyMatch(each -> each.group().equals(replica.group()))) {
+            return own.replicas().stream().anyMatch(each -> each.group().equals(replica.group()) && serves(own, each));
+        }
+        return (failsAlone(other, replica, EntityCheck::unreadable, all)
+                        || failsAlone(other, replica, EntityCheck::values, all))
+                && own.replicas().stream()
+                        .allMatch(each -> serves(own, each) && !failsAlone(own, each, EntityCheck::values, all));
     }
 
-    static boolean serves(NodeReport own, NodeReport.ReplicaReport replica) {
+    /** Whether a replica has a finding that another voter of its group lacks, or is the only voter. */
+    private static boolean failsAlone(
+            NodeReport node,
+            ReplicaReport replica,
+            Function<EntityCheck, List<String>> groups,
+            Collection<NodeReport> all) {
+        Predicate<NodeReport> fails = report -> groups.apply(report.entities()).contains(replica.group());
+        return fails.test(node)
+                && (replica.voters().size() < 2
+                        || !all.stream()
+                                .filter(fails)
+                                .map(NodeReport::node)
+                                .toList()
+                                .containsAll(replica.voters()));
+    }
+
+    /** Whether a node is exempt from the others' findings, because its own restart is a remedy. */
+    static boolean needsAnotherRelease(NodeReport own, Collection<NodeReport> all) {
+        return !own.entities().incompatible().isEmpty()
+                || own.replicas().stream().anyMatch(replica -> failsAlone(own, replica, EntityCheck::unreadable, all));
+    }
+
+    static boolean serves(NodeReport own, ReplicaReport replica) {
         return !replica.troubled() && !own.entities().stalled().contains(replica.group());
     }
 
-    /** A node still lists a group as scanning if the replica was removed between a failed fold and its restart. */
-    private static boolean hosts(NodeReport node, String group) {
-        return node.replicas().stream().anyMatch(replica -> replica.group().equals(group));
-    }
-
     private @Nullable Blocker blocker(String node, String group, EntityCheck own) {
-        if (unreadable.contains(group)) {
+        if (unreadable.contains(group) && !own.unreadable().contains(group)) {
             return new Blocker(
                     group,
                     Reason.UNREADABLE_ENTITIES,

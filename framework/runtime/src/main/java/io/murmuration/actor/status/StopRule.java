@@ -106,7 +106,7 @@ public final class StopRule {
                     "The TLS certificate chain of " + node + " has expired, so it would not start again. Renew its"
                             + " files first; \"murmuration explain\" names the certificate."));
         }
-        if (own != null && !own.entities().needsAnotherRelease()) {
+        if (own != null && !EntityCheck.needsAnotherRelease(own, reports.values())) {
             reports.values().stream()
                     .filter(other -> !other.entities().incompatible().isEmpty() && !waitsFor(other, own))
                     .forEach(other -> blockers.add(incompatibleRelease(other)));
