@@ -11,6 +11,7 @@ import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.PeerNotices;
+import io.murmuration.core.model.ReleaseFit;
 import io.murmuration.core.model.StoreRecord;
 import java.util.List;
 import java.util.UUID;
@@ -127,6 +128,9 @@ public sealed interface LogMessage
 
     /** Answers {@link MachineMessage.SendResults}. */
     record ResultsSent() implements Local {}
+
+    /** From the Machine, whenever that changes. */
+    record ReleaseIs(ReleaseFit fit) implements Local {}
 
     /** Current releases cannot apply the entries up to an index, so followers need a snapshot in their place. */
     record Obsolete(long index) implements Local {}

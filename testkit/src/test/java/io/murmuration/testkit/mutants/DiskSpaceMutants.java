@@ -48,7 +48,7 @@ final class DiskSpaceMutants {
                         .patch("core/log/DiskPressure.java", "state.emit(new Effect.TakeSnapshot());", "")
                         .caughtByUnitTest(VOLUME + "oneDeletionInAnIdleGroupFreesItsSpace"),
                 Mutant.of("disk reserve is announced late", SOURCE, "a majority of followers fills up")
-                        .patch("core/log/ReplicatedLog.java", "follower.diskChanged(now);", "")
+                        .patch("core/log/ReplicatedLog.java", "follower.announcementChanged(now);", "")
                         .caughtByUnitTest(VOLUME + "theGroupGrowsWhileAQuorumOfRunningVotersHasRoom"),
                 Mutant.of("disk reserve counts a stopped voter", SOURCE, "the last quorum fills up")
                         .patch("core/log/DiskQuorum.java", "(allCount || runs.test(peer))", "true")

@@ -37,7 +37,7 @@ final class EntityMutants {
                         .patch(ROWS, "context.guard().beforeRead().accept(text);", "")
                         .caughtByUnitTest(test + "theLeaderRefusesOnlyWhatAFollowerCannotRead"),
                 Mutant.of("entity withheld for ever", SOURCE, "its commands fail after the rollback")
-                        .patch("core/apply/leader/LeaderTasks.java", "withheld.expire(now);", "")
+                        .patch("core/apply/leader/LeaderTasks.java", "withheld.expire(state.logsResults(), now);", "")
                         .caughtByUnitTest(test + "theLeaderAcceptsTheEntityAgainAfterARollback"),
                 Mutant.of("unreadable key lost in a restart", SOURCE, "a follower downloads snapshots without end")
                         .patch(driver, "suspects = left.keys();", "")

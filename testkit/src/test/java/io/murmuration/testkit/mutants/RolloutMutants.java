@@ -1,6 +1,7 @@
 package io.murmuration.testkit.mutants;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Bugs in how a leader protects the members that run another release. */
 final class RolloutMutants {
@@ -9,9 +10,42 @@ final class RolloutMutants {
     private static final String GUARD = "core/apply/leader/ReleaseGuard.java";
     private static final String SCENARIOS = "io.murmuration.testkit.sim.scenario.RollingDeploymentTest#";
 
+    private static final String RELEASES = "core/log/MemberReleases.java";
+    private static final String BAD = "io.murmuration.testkit.sim.scenario.BadReleaseTest#";
+
     private RolloutMutants() {}
 
     static List<Mutant> all() {
+        return Stream.concat(ofOldVoters().stream(), ofBadReleases().stream()).toList();
+    }
+
+    private static List<Mutant> ofBadReleases() {
+        return List.of(
+                Mutant.of("voter that cannot read the data is protected", SOURCE, "a stale node stops the majority")
+                        .patch(RELEASES, "!(fitOf(peer).isUnadopted() && fitOf(peer).unreadable())", "true")
+                        .caughtByUnitTest(BAD + "aStaleNodeAfterARolloutHoldsUpNothing"),
+                Mutant.of("voter that applies nothing is protected", SOURCE, "commands wait for it for ever")
+                        .patch("core/log/Leader.java", "releases.stalled(stalled.voters());", "")
+                        .caughtByUnitTest(BAD + "aVoterThatAppliesNothingIsNotProtected"),
+                Mutant.of("one new node outvotes a stalled majority", SOURCE, "no rollback is possible")
+                        .patch(RELEASES, "adopted ? serves : runs", "serves")
+                        .caughtByUnitTest(BAD + "oneNewNodeWritesNothingThatAStalledMajorityCannotRead"),
+                Mutant.of("conflicting canary is protected", SOURCE, "the majority refuses what it lacks")
+                        .patch(RELEASES, "serves.and(conflicts.negate())", "serves")
+                        .caughtByUnitTest(BAD + "aCanaryThatConflictsBeforeAnythingIsStoredLosesToTheMajority"),
+                Mutant.of(
+                                "leader keeps what it cannot read",
+                                SOURCE,
+                                "a canary refuses commands that others could fold")
+                        .patch(GUARD, "defer(request.voters().readers());", "")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.node.UnreadableEntitiesTest#"
+                                + "aLeaderLeavesWhatItCannotReadToAnotherVoterBeforeItsScanHasEnded"),
+                Mutant.of("new kind moves no leadership", SOURCE, "its callers are refused until the rollout ends")
+                        .patch(GUARD, "StoredRelations.isKind(cause.relation())", "false")
+                        .caughtByUnitTest(BAD + "aFoldThatCallsANewKindIsLeftToAnOldVoter"));
+    }
+
+    private static List<Mutant> ofOldVoters() {
         return List.of(
                 Mutant.of(
                                 "result is not compared with the voters",
@@ -29,7 +63,7 @@ final class RolloutMutants {
                         .patch("core/log/LearnerReleaseCheck.java", "answer.sequence() >=", "Long.MAX_VALUE >=")
                         .caughtByUnitTest(SCENARIOS + "aLearnersCheckDoesNotCoverLaterResults"),
                 Mutant.of("node forgets that it has given way", SOURCE, "the leadership moves back and forth")
-                        .patch("core/log/Rollout.java", "state.yieldTo(release.id());", "")
+                        .patch("core/log/Rollout.java", "state.yieldTo(releases.releaseOf(to));", "")
                         .caughtByUnitTest(
                                 SCENARIOS + "neitherAPriorityNorARequestReturnsTheLeadershipBeforeTheRolloutEnds"));
     }

@@ -4,6 +4,7 @@ import io.murmuration.DeliverySettings;
 import io.murmuration.EffectHandler;
 import io.murmuration.Group;
 import io.murmuration.codec.GroupDigests;
+import io.murmuration.core.apply.entities.UnreadableEntity;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.hash.ValueDigests;
 import io.murmuration.machine.Answer;
@@ -31,6 +32,7 @@ import io.murmuration.testkit.replay.Programs.Other;
 import io.murmuration.testkit.replay.Programs.Pile;
 import io.murmuration.testkit.replay.Programs.Touch;
 import io.murmuration.testkit.replay.Programs.Value;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +95,9 @@ final class Application {
 
     /** An instruction that folds skip, as a release with a fix would. */
     String removed = "";
+
+    /** The entities whose folds fail as they do if this release cannot decode them. */
+    Set<String> unreadable = Set.of();
 
     /** Replaces the upgrade command of every version, unless it is null. */
     Do upgrade;
@@ -233,14 +238,25 @@ final class Application {
 
     private <S extends Value<S>> Applied<S, String> run(S state, Rows rows, Do command, Meta meta) {
         folds++;
+        requireReadable(command.key());
         return Programs.run(state, rows, command.key(), command.program().replace(removed, ""), meta);
     }
 
     private Applied<Box, Void> answered(Box box, Rows rows, String program, Answer<String> answer, Meta meta) {
+        unreadable.forEach(this::requireReadable);
         refusedAnswers += answer.refused() ? 1 : 0;
         // Only the receiver of the request stalls the backlog.
         return Programs.answered(
                 box, rows, program.replace(removed, "").replaceFirst("^stall \\d+, ", ""), answer, meta);
+    }
+
+    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+    private void requireReadable(String key) {
+        if (unreadable.contains(key)) {
+            throw new io.murmuration.machine.spi.EntityRefused(
+                    "The entity " + key + " cannot be read.",
+                    new UnreadableEntity(key, new IOException("a new field")));
+        }
     }
 
     private Command<?> migration(int from, int to) {

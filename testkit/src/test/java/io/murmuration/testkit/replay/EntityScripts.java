@@ -50,6 +50,9 @@ final class EntityScripts {
         leader.pass(1);
         leader.release();
         leader.withhold();
+        if (leader.logsResults()) {
+            return; // Nothing has waited, because no member reads a result.
+        }
         leader.intervene(Kind.RETRY_TIMERS, "");
         leader.intervene(Kind.RETRY_EFFECT, leader.effectId(0));
         leader.release();

@@ -111,6 +111,7 @@ final class FailureOutcomesTest {
         }
         Application application = APPLICATIONS.computeIfAbsent(traits, Application::new);
         application.removed = "";
+        application.unreadable = Set.of();
         application.refusedAnswers = 0;
         application.upgrade = cause == FailureCause.UPGRADE_PENDING ? new Do("upgraded", "throw") : null;
         // Only entities have all origins, and they stop only without logged results.
@@ -165,7 +166,7 @@ final class FailureOutcomesTest {
                 report(leader, new StillFolding(fingerprint(leader, payload), Long.MAX_VALUE / 4, true));
             } else if (cause == FailureCause.UNREADABLE_ENTITY
                     && Lines.of(payload).contains(marker)) {
-                leader.withhold("b");
+                leader.application.unreadable = Set.of("b");
             } else if (cause == FailureCause.UPGRADE_PENDING
                     && Lines.of(payload).contains(marker)) {
                 leader.beforeDryRun = any -> {};
@@ -250,7 +251,7 @@ final class FailureOutcomesTest {
             }
             case NO_MEMORY -> leader.fillHeap(0);
             case NO_DISK_SPACE -> leader.disk = DiskLevel.AMPLE;
-            case UNREADABLE_ENTITY -> leader.withhold();
+            case UNREADABLE_ENTITY -> leader.application.unreadable = Set.of();
             case FOLD_UNFINISHED -> report(leader, StillFolding.ENDED);
             case RELEASES_DIFFER -> leader.voters = VoterTypes.EQUAL;
             case INDEX_NOT_READY -> leader.activate(FeatureLevel.LATEST, 1);

@@ -157,13 +157,13 @@ final class LoggedResultsTest {
 
     @Test
     void aKeyStaysFreeWhileAMemberCannotReadItsEntity() {
-        leader.withhold("a");
+        leader.application.unreadable = Set.of("a");
         leader.runOnce("add 1", "key");
         assertThat(Lines.of(leader.lastReply))
-                .contains("cannot be read by the release on n2", "needs the release that wrote it")
+                .contains("The entity a cannot be read", "needs the release that wrote it")
                 .doesNotContain("threw", "Roll");
 
-        leader.withhold();
+        leader.application.unreadable = Set.of();
         leader.runOnce("add 1", "key");
 
         assertThat(leader.valueOf("a")).isOne();
@@ -173,11 +173,12 @@ final class LoggedResultsTest {
     void aTimerFiresOnceItsEntityIsReadableAlthoughAnEarlierOneIsNot() {
         leader.run("a", "timer t 100 > add 1");
         leader.run("b", "timer t 200 > add 1");
-        leader.withhold("a", "b");
+        leader.application.unreadable = Set.of("a", "b");
         leader.pass(1_000);
         assertThat(leader.valueOf("b")).isZero();
 
-        leader.withhold("a");
+        leader.application.unreadable = Set.of("a");
+        leader.elect();
         leader.pass(6_000);
 
         assertThat(leader.valueOf("a")).isZero();

@@ -23,7 +23,7 @@ public record TypeHistory(Map<String, TypeFingerprint> adopted) {
     /** A history without types. */
     public static final TypeHistory EMPTY = new TypeHistory(Map.of());
 
-    /** Stands for all types of a release. It is adopted when no running voter lacks any of them. */
+    /** Stands for all types of a release. It is adopted when all running voters have exactly those. */
     public static final String RELEASE = "*";
 
     /** The setting that lets a release drop fields. */
@@ -74,7 +74,8 @@ public record TypeHistory(Map<String, TypeFingerprint> adopted) {
 
         /** Whether all running voters have had the release's types. */
         public boolean isReleaseAdopted() {
-            return unknown.stream().noneMatch(each -> each.type().equals(RELEASE));
+            return unknown.isEmpty()
+                    || unknown.stream().noneMatch(each -> each.type().equals(RELEASE));
         }
     }
 

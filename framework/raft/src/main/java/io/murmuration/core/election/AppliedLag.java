@@ -57,6 +57,12 @@ final class AppliedLag {
         }
     }
 
+    /** Whether a voter could not serve, for as long as a silent one takes to count as stopped. */
+    boolean isStalled(FollowerContact follower, HeartbeatReply reply, long now) {
+        follower.keptUpAt = isBehind(reply.applied()) ? follower.keptUpAt : now;
+        return !reply.healthy() || now - follower.keptUpAt >= StallDetector.STALL_TIMEOUTS * state.timeout;
+    }
+
     boolean isBehind(long applied) {
         return applied < required;
     }

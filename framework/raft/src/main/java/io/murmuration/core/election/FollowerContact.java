@@ -20,6 +20,9 @@ final class FollowerContact {
     /** When this contact began, or last resumed after a silence. {@code NEVER} once the member has caught up. */
     long returnedAt;
 
+    /** When it last kept up with applying the log, or this contact began. */
+    long keptUpAt;
+
     @Nullable
     HeartbeatReply said;
 
@@ -33,6 +36,7 @@ final class FollowerContact {
         heardAt = now;
         sentAt = now;
         returnedAt = now;
+        keptUpAt = now;
     }
 
     void sampleFolds(HeartbeatReply reply, long timeout, long now) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,7 @@ final class TransferCoordinator {
 
     private List<Peer> replaying = List.of();
     private List<Peer> yielding = List.of();
+    private List<Peer> stalled = List.of();
     private boolean lagging;
     /** The fit voter with the highest priority above this node's, and since when it has been that. */
     private @Nullable Peer preferred;
@@ -112,6 +114,13 @@ final class TransferCoordinator {
 
     void heard(Peer from, FollowerContact follower, HeartbeatReply reply, long now) {
         lag.heard(from, follower, reply, now);
+        boolean stalls = lag.isStalled(follower, reply, now) && state.members.votes(from);
+        if (stalls != stalled.contains(from)) {
+            stalled = Stream.concat(stalled.stream(), Stream.of(from))
+                    .filter(voter -> stalls || !voter.equals(from))
+                    .toList();
+            answer(new HandOverStep.Stalled(stalled));
+        }
     }
 
     /** Tells Log when the learners that lag behind with their applied index have changed. */
@@ -157,7 +166,7 @@ final class TransferCoordinator {
 
     /** Whether no transfer is in progress or pending. */
     boolean isIdle(long now) {
-        return successor == null && early == null && !leaving && withMoreSpace(now) == null;
+        return successor == null && early == null && !leaving && successorOfYielding(now) == null;
     }
 
     /** Handles Log's step in a transfer. */
@@ -289,7 +298,7 @@ final class TransferCoordinator {
         return bridge.get();
     }
 
-    /** Starts a regular transfer if this node is a bad leader, or a voter has more space or a higher priority. */
+    /** Starts a regular transfer if this node is a bad leader, or yields, or a voter has a higher priority. */
     private void transferAfterCatchUp(Collection<VoterStatus> heard, long now) {
         Peer higherPriority = steadilyPreferred(heard, now);
         if (now - retryAt < 0) {
@@ -298,7 +307,7 @@ final class TransferCoordinator {
         Peer fit = fitVoter(now);
         Peer ready = replays(now) ? SuccessorRule.appliedMore(inherited, heard).orElse(null) : null;
         boolean folds = state.stalls.foldsCrawl(now) && !state.slowFolds.isGroupsWork(now);
-        Peer better = higherPriority != null ? higherPriority : withMoreSpace(now);
+        Peer better = higherPriority != null ? higherPriority : successorOfYielding(now);
         if (state.stalls.machineHangs(now)) {
             String fold = state.stalls.currentFold();
             Peer ahead =
@@ -343,8 +352,8 @@ final class TransferCoordinator {
                         >= StallDetector.STALL_TIMEOUTS * (state.timeout + state.allowance);
     }
 
-    /** The successor of a leader whose disk is exhausted. The voters have T to announce that theirs are too. */
-    private @Nullable Peer withMoreSpace(long now) {
+    /** The successor of a leader with a full disk or an unfit release. The voters have T to announce the same. */
+    private @Nullable Peer successorOfYielding(long now) {
         return yielding.contains(state.self) && now - electedAt >= state.timeout
                 ? SuccessorRule.best(voters.apply(now), voter -> !yielding.contains(voter.peer()))
                         .orElse(null)

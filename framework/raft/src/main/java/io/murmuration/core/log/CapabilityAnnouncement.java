@@ -2,6 +2,7 @@ package io.murmuration.core.log;
 
 import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.ReleaseFit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -23,6 +24,8 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
 
     private static final String SETTING = "setting:";
     private static final String YIELDS = "yields-to";
+    private static final String UNADOPTED = "unadopted";
+    private static final String UNREADABLE = "unreadable";
 
     private static final String DISK = "disk";
     private static final String LEVEL = "feature-level=";
@@ -75,9 +78,24 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
         return settings.getOrDefault(YIELDS, "");
     }
 
-    CapabilityAnnouncement yieldingTo(String release) {
+    /** A member announces only that its release is not the adopted one, so that older builds keep their protection. */
+    ReleaseFit fit() {
+        return new ReleaseFit(
+                settings.containsKey(UNADOPTED) ? ReleaseFit.Adoption.NOT_ADOPTED : ReleaseFit.Adoption.UNKNOWN,
+                settings.containsKey(UNREADABLE));
+    }
+
+    /** Adds what a member has learned about its release. {@code yieldsTo} may be empty. */
+    CapabilityAnnouncement with(String yieldsTo, ReleaseFit fit) {
         Map<String, String> all = new HashMap<>(settings);
-        all.put(YIELDS, release);
+        all.put(YIELDS, yieldsTo);
+        all.remove(YIELDS, "");
+        if (fit.isUnadopted()) {
+            all.put(UNADOPTED, "");
+        }
+        if (fit.unreadable()) {
+            all.put(UNREADABLE, "");
+        }
         return new CapabilityAnnouncement(names, featureLevel, machineVersion, all);
     }
 

@@ -331,8 +331,8 @@ final class Follower {
         }
     }
 
-    /** Announces a new disk level at once, and soon again, because the message may be lost or overtaken. */
-    void diskChanged(long now) {
+    /** Announces a change at once, and soon again, because the message may be lost or overtaken. */
+    void announcementChanged(long now) {
         if (leader != null && leaderReported) {
             announce(leader, now);
             typesAt = now + state.settings().timeoutNanos();

@@ -65,6 +65,7 @@ final class Leader {
     private final AdminRequestDeduplicator deduplicator;
     private final LeadershipTransfer transfer;
     private final PeerTypeSupport versions;
+    private final MemberReleases releases;
     private final Rollout rollout;
     private final LearnerReleaseCheck promotion;
     private final SettingsCheck settings;
@@ -111,7 +112,8 @@ final class Leader {
         this.deduplicator = new AdminRequestDeduplicator(state, term);
         this.versions = new PeerTypeSupport(state.settings());
         this.transfer = new LeadershipTransfer(state, replication, deduplicator, term);
-        this.rollout = new Rollout(state, replication, transfer, versions, term, at.nanos());
+        this.releases = new MemberReleases(state, replication, versions, at.nanos());
+        this.rollout = new Rollout(state, transfer, releases, term, at.nanos());
         this.promotion = new LearnerReleaseCheck(state, replication, rollout, term, at.nanos());
         BatchGate.Holders holders = new BatchGate.Holders(transfer, dryRun, rollout, promotion, now -> isFull(0, now));
         this.gate = new BatchGate(state, proposals, holders, disks, deadlines, noOp, at.nanos());
@@ -237,7 +239,7 @@ final class Leader {
 
     private boolean isDecodable(Encoded command, long now) {
         return state.settings().knows().test(command)
-                && versions.carry(state.members(), command, peer -> replication.answers(peer, now));
+                && versions.carry(state.members(), command, peer -> releases.limitsCommands(peer, now));
     }
 
     /** Refuses the commands that cannot be decoded: replicas never skip a committed entry, so one would stop them. */
@@ -338,8 +340,8 @@ final class Leader {
             coordinator.order(node, message, at.nanos());
         } else if (own().equals(adminRequest.to()) && transfer.stays()) {
             coordinator.stay(node, message, at.nanos());
-        } else if (rollout.wouldReturn(adminRequest.to())) {
-            deduplicator.rule(node, message.which(), rollout.declined(adminRequest.to()));
+        } else if (rollout.declined(adminRequest.to()) instanceof AdminResponse.Declined declined) {
+            deduplicator.rule(node, message.which(), declined);
         } else if (disks.wouldReturn(adminRequest.to(), at.nanos())) {
             deduplicator.rule(
                     node,
@@ -404,6 +406,9 @@ final class Leader {
             coordinator.replaying(replaying.learners(), now);
         } else if (step instanceof HandOverStep.Lagging lagging) {
             gate.quorumLags(lagging.any(), now);
+        } else if (step instanceof HandOverStep.Stalled stalled) {
+            releases.stalled(stalled.voters());
+            reportYielding();
         } else {
             if (step instanceof HandOverStep.Chosen chosen) {
                 rollout.chosen(chosen.to());
@@ -414,7 +419,7 @@ final class Leader {
 
     /** Tells Election when the voters that should not lead, for their disk or their release, have changed. */
     void reportYielding() {
-        List<Peer> current = new ArrayList<>(rollout.yielding());
+        List<Peer> current = new ArrayList<>(releases.unfitToLead());
         current.addAll(disks.votersAt(DiskLevel.EXHAUSTED));
         if (!current.equals(yielding)) {
             yielding = List.copyOf(current);

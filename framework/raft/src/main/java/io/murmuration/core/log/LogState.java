@@ -8,6 +8,7 @@ import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.ReleaseFit;
 import io.murmuration.core.model.StoreRecord.EntriesAppended;
 import io.murmuration.core.model.time.LinkWindows;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ final class LogState {
     private final FoldedEntries folded;
     private final Members founded;
     private Set<String> announcement;
+    private String yieldsTo = "";
+    private ReleaseFit fit = ReleaseFit.UNKNOWN;
     private final StartupCatchUp startup = new StartupCatchUp();
     private final ForkCheck forks;
     private final MetadataWrites metadata;
@@ -94,8 +97,21 @@ final class LogState {
 
     /** Tells later leaders that a release cannot read this node's results. */
     void yieldTo(String release) {
+        yieldsTo = release;
+        releaseIs(fit);
+    }
+
+    ReleaseFit fit() {
+        return fit;
+    }
+
+    /** Returns whether the announcement has changed. */
+    boolean releaseIs(ReleaseFit reported) {
+        Set<String> previous = announcement;
+        fit = reported;
         announcement = Set.copyOf(
-                CapabilityAnnouncement.of(settings).yieldingTo(release).toNames());
+                CapabilityAnnouncement.of(settings).with(yieldsTo, fit).toNames());
+        return !announcement.equals(previous);
     }
 
     DiskPressure disk() {

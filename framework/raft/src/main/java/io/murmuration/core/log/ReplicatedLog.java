@@ -20,6 +20,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.ReleaseFit;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.StoreRecord;
@@ -403,13 +404,25 @@ public final class ReplicatedLog {
      */
     public List<Effect> diskIs(DiskLevel level, boolean exempt, long snapshotNanos, long now) {
         if (state.disk().update(level, exempt, snapshotNanos, now)) {
-            if (leader == null) {
-                follower.diskChanged(now);
-            } else {
-                leader.reportYielding();
-            }
+            announcementChanged(now);
         }
         return state.takeEffects();
+    }
+
+    /** The Machine reports how this node's release fits the data. */
+    public List<Effect> releaseIs(ReleaseFit fit, long now) {
+        if (state.releaseIs(fit)) {
+            announcementChanged(now);
+        }
+        return state.takeEffects();
+    }
+
+    private void announcementChanged(long now) {
+        if (leader == null) {
+            follower.announcementChanged(now);
+        } else {
+            leader.reportYielding();
+        }
     }
 
     /** Sets how much the log may still append beyond its disk limit, so that deletions can make a snapshot fit. */

@@ -3,21 +3,17 @@ package io.murmuration.core.log;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Quorum;
 import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.admin.AdminResponse;
 import io.murmuration.core.model.time.Deadline;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the leadership with a release whose results all voters can read. It tells each dry run what the voters lack,
- * and holds the queue for a transfer if the Machine defers a command. A node that has given way announces to which
- * release, and a leader with that release does not hand back. It lasts for one term. Not thread-safe.
+ * Keeps the leadership with a release whose results all voters can read. It tells each dry run what the
+ * {@link MemberReleases} lack, and holds the queue for a transfer if the Machine defers a command. A node that has
+ * given way announces to which release, and a leader with that release does not hand back. It lasts for one term. Not
+ * thread-safe.
  */
 final class Rollout {
 
@@ -28,134 +24,85 @@ final class Rollout {
     private static final long PAUSE_TIMEOUTS = 60;
 
     private final LogState state;
-    private final Replication replication;
     private final LeadershipTransfer transfer;
-    private final PeerTypeSupport types;
+    private final MemberReleases releases;
     private final long term;
     private final long timeout;
-    private final long electedAt;
-    private final String own;
-    private final Map<Peer, Release> releases = new TreeMap<>();
 
-    private List<Peer> yielding = List.of();
     private List<String> successors = List.of();
     private long heldSince = Deadline.NEVER;
     private long retryAt = Deadline.NEVER;
     private long askAt;
 
-    private record Release(String id, String yieldsTo, Set<String> names) {}
+    /** What dry runs are told while all voters of a configuration agree. */
+    private VoterTypes agreed = VoterTypes.EQUAL;
 
-    Rollout(
-            LogState state,
-            Replication replication,
-            LeadershipTransfer transfer,
-            PeerTypeSupport types,
-            long term,
-            long now) {
+    private @Nullable Members agreedBy;
+
+    Rollout(LogState state, LeadershipTransfer transfer, MemberReleases releases, long term, long now) {
         this.state = state;
-        this.replication = replication;
         this.transfer = transfer;
-        this.types = types;
+        this.releases = releases;
         this.term = term;
         this.timeout = state.settings().timeoutNanos();
-        this.electedAt = now;
         this.askAt = Deadline.after(now, timeout / 2);
-        this.own = CapabilityAnnouncement.of(state.settings()).release();
     }
 
     void announced(Peer from, CapabilityAnnouncement announcement) {
-        Release next = new Release(announcement.release(), announcement.yieldsTo(), Set.copyOf(announcement.names()));
-        if (!next.equals(releases.put(from, next))) {
+        if (releases.announced(from, announcement)) {
             heldSince = Deadline.NEVER;
         }
-        yielding = releases.entrySet().stream()
-                .filter(each -> each.getValue().yieldsTo().equals(own))
-                .map(Map.Entry::getKey)
-                .toList();
     }
 
-    /** The members that would return the leadership, because this node cannot read their results. */
-    List<Peer> yielding() {
-        return yielding;
-    }
-
-    /** Whether a node would return the leadership at once. */
-    boolean wouldReturn(@Nullable String node) {
-        return yielding.stream()
-                .anyMatch(peer -> peer.node().equals(node) && state.members().votes(peer));
-    }
-
+    /** Declines a transfer to a node that would return the leadership at once. Returns null for any other. */
+    @Nullable
     AdminResponse declined(@Nullable String node) {
-        return new AdminResponse.Declined(
-                "The release on " + node + " writes values that " + state.self().node()
-                        + " cannot read, so it would return the leadership. Continue the rollout: "
-                        + state.self().node()
+        Peer voter = releases.otherVoters().stream()
+                .filter(peer -> peer.node().equals(node))
+                .findFirst()
+                .orElse(null);
+        String self = state.self().node();
+        if (voter != null && releases.readsLess(voter)) {
+            return new AdminResponse.Declined("The release on " + node + " cannot read some of the group's data, so it"
+                    + " would return the leadership. Follow the remedy that explain reports on that node.");
+        }
+        return voter == null || !releases.yields(voter)
+                ? null
+                : new AdminResponse.Declined("The release on " + node + " writes values that " + self
+                        + " cannot read, so it would return the leadership. Continue the rollout: " + self
                         + " transfers its leadership when it shuts down.");
     }
 
+    @SuppressWarnings("ReferenceEquality") // another object stands for a change
     VoterTypes voters(long now) {
         Members members = state.members();
-        if (state.settings().types().isEmpty()
-                || (allRead(members.voters(), now) && allRead(members.outgoing(), now))) {
+        if (releases.allAgree(members.voters(), now) && releases.allAgree(members.outgoing(), now)) {
             heldSince = Deadline.NEVER;
-            return VoterTypes.EQUAL;
+            agreed = members == agreedBy ? agreed : releases.describe(releases.otherVoters(), true, now);
+            agreedBy = members;
+            return agreed;
         }
-        // Without a responsive quorum, an entry can commit only when a silent voter returns.
-        boolean allCount = now - electedAt < LearnerCatchUp.READY_TIMEOUTS * timeout
-                || !Quorum.reached(members, peer -> peer.equals(state.self()) || replication.answers(peer, now));
-        List<Peer> others = members.everyone()
-                .filter(peer -> members.votes(peer) && !peer.equals(state.self()))
-                .toList();
-        List<Peer> running = others.stream()
-                .filter(peer -> allCount || replication.answers(peer, now))
-                .toList();
         if (heldSince != Deadline.NEVER && now - heldSince >= (HOLD_TIMEOUTS + PAUSE_TIMEOUTS) * timeout) {
             heldSince = Deadline.NEVER;
         }
         boolean mayDefer = heldSince == Deadline.NEVER || now - heldSince < HOLD_TIMEOUTS * timeout;
+        List<Peer> running = releases.otherVoters().stream()
+                .filter(releases.protectedAt(now))
+                .toList();
         if (Deadline.due(askAt, now) && state.folded().logsResults()) {
             askAt = Deadline.after(now, timeout);
             running.stream().filter(peer -> holdsUpCommands(peer, mayDefer)).forEach(this::askForTypes);
         }
-        return new VoterTypes(
-                running.stream()
-                        .filter(peer -> !types.lackedBy(peer).isEmpty())
-                        .map(peer -> describe(peer, running))
-                        .toList(),
-                others.stream().filter(peer -> !running.contains(peer)).toList(),
-                !releases.keySet().containsAll(running),
-                mayDefer);
+        return releases.describe(running, mayDefer, now);
     }
 
     /** Its announcement may have been lost, or be that of the release before its restart. */
     private boolean holdsUpCommands(Peer voter, boolean mayDefer) {
-        return !releases.containsKey(voter)
-                || (!types.lackedBy(voter).isEmpty() && (!mayDefer || yielding.contains(voter)));
+        return !releases.hasAnnounced(voter) || (releases.lacksTypes(voter) && (!mayDefer || releases.yields(voter)));
     }
 
     void askForTypes(Peer member) {
         state.emit(new Effect.Send(member.node(), new LogRpc.ConfirmLevel(term, FeatureActivation.NO_ROUND)));
-    }
-
-    private boolean allRead(List<Peer> voters, long now) {
-        for (Peer peer : voters) {
-            if (!peer.equals(state.self())
-                    && !(releases.containsKey(peer)
-                            && types.lackedBy(peer).isEmpty()
-                            && replication.answers(peer, now))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private VoterTypes.Voter describe(Peer voter, List<Peer> running) {
-        Release release = Objects.requireNonNull(releases.get(voter));
-        boolean yields = yielding.contains(voter)
-                || running.stream()
-                        .map(releases::get)
-                        .anyMatch(other -> other != null && other.id().equals(release.yieldsTo()));
-        return new VoterTypes.Voter(voter.node(), types.lackedBy(voter), release.names(), yields);
     }
 
     void deferred(List<String> readers, long now) {
@@ -169,9 +116,8 @@ final class Rollout {
 
     /** Election has chosen the target of a transfer. */
     void chosen(Peer to) {
-        Release release = releases.get(to);
-        if (release != null && heldSince != Deadline.NEVER && successors.contains(to.node())) {
-            state.yieldTo(release.id());
+        if (releases.lacksTypes(to) && heldSince != Deadline.NEVER && successors.contains(to.node())) {
+            state.yieldTo(releases.releaseOf(to));
         }
     }
 

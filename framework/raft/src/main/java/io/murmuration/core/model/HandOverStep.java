@@ -58,6 +58,9 @@ public sealed interface HandOverStep {
     /** From Election: whether the quorum has the log, but has long been behind in applying it. */
     record Lagging(boolean any) implements HandOverStep {}
 
+    /** From Election: the voters that answer heartbeats, but are stalled, shutting down, or have long been behind. */
+    record Stalled(List<Peer> voters) implements HandOverStep {}
+
     /** From Log: the voters, this one included, that would give the leadership away for their disk or release. */
     record Yielding(List<Peer> voters) implements HandOverStep {}
 

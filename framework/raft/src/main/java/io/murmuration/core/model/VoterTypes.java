@@ -6,12 +6,27 @@ import java.util.Set;
 /**
  * What the leader knows about the releases of the other voters when it requests a dry run.
  *
- * @param differing the responsive voters that lack any of its types
+ * @param differing the voters that count as running, and lack any of its types
  * @param silent the voters that count as stopped
  * @param incomplete whether a voter that counts as running has yet to announce its types to this leader
  * @param mayDefer whether commands may wait for a leadership transfer. Otherwise they are refused
+ * @param uniform whether all voters that count as running have the leader's types, and no others
+ * @param readers the voters that should lead if this node cannot read a stored value
+ * @param othersMayRead whether any other voter, running or not, has not reported such a value itself
  */
-public record VoterTypes(List<Voter> differing, List<Peer> silent, boolean incomplete, boolean mayDefer) {
+public record VoterTypes(
+        List<Voter> differing,
+        List<Peer> silent,
+        boolean incomplete,
+        boolean mayDefer,
+        boolean uniform,
+        List<String> readers,
+        boolean othersMayRead) {
+
+    /** Describes voters that have no types of their own, and read no more stored values than the leader. */
+    public VoterTypes(List<Voter> differing, List<Peer> silent, boolean incomplete, boolean mayDefer) {
+        this(differing, silent, incomplete, mayDefer, differing.isEmpty(), List.of(), false);
+    }
 
     /** All voters read whatever the leader writes. */
     public static final VoterTypes EQUAL = new VoterTypes(List.of(), List.of(), false, false);
@@ -31,7 +46,8 @@ public record VoterTypes(List<Voter> differing, List<Peer> silent, boolean incom
      *
      * @param lacks names from the leader's {@link Codec#types} and {@link Codec#typeParts}
      * @param names all that it has announced
-     * @param yields whether its own results have been unreadable for a release that still runs
+     * @param yields whether it could not keep the leadership, for example because its own results have been unreadable
+     *     for a release that still runs
      */
     public record Voter(String node, Set<String> lacks, Set<String> names, boolean yields) {}
 }

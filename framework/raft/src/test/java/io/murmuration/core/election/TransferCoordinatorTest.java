@@ -63,6 +63,7 @@ final class TransferCoordinatorTest {
     private static List<Effect.HandOver> transferSteps(Beats of) {
         return of.only(Effect.HandOver.class).stream()
                 .filter(each -> !(each.step() instanceof HandOverStep.Lagging))
+                .filter(each -> !(each.step() instanceof HandOverStep.Stalled))
                 .toList();
     }
 
@@ -319,9 +320,9 @@ final class TransferCoordinatorTest {
 
     @Test
     void replayingLeaderStaysIfItFinishesSoonOrNoVoterCouldServe() {
-        assertThat(replaying(97, 120, true).only(Effect.HandOver.class)).isEmpty();
-        assertThat(replaying(1, 90, true).only(Effect.HandOver.class)).isEmpty();
-        assertThat(replaying(1, 120, false).only(Effect.HandOver.class)).isEmpty();
+        assertThat(transferSteps(replaying(97, 120, true))).isEmpty();
+        assertThat(transferSteps(replaying(1, 90, true))).isEmpty();
+        assertThat(transferSteps(replaying(1, 120, false))).isEmpty();
     }
 
     @Test
@@ -536,12 +537,35 @@ final class TransferCoordinatorTest {
         beats.pass(T.multipliedBy(8), well(), new Says(N2, END, 2, false, 0));
         beats.pass(T.multipliedBy(8), well(), new Says(N2, SHORT, 5, true, 0));
         beats.pass(T.multipliedBy(3), well(), lagging, new Says(N3, END, 5, true, 0));
-        assertThat(beats.only(Effect.HandOver.class)).isEmpty();
+        assertThat(reports(HandOverStep.Lagging.class)).isEmpty();
 
         beats.pass(T.multipliedBy(2), well(), lagging);
         beats.pass(T.multipliedBy(2), well(), lagging, level);
-        assertThat(beats.only(Effect.HandOver.class))
-                .containsExactly(says(new HandOverStep.Lagging(true)), says(new HandOverStep.Lagging(false)));
+        assertThat(reports(HandOverStep.Lagging.class))
+                .containsExactly(new HandOverStep.Lagging(true), new HandOverStep.Lagging(false));
+    }
+
+    @Test
+    void logLearnsOfAVoterThatIsUnhealthyOrHasBeenBehindForFourTimeouts() {
+        Says level = new Says(N3, END, 9, true, 0);
+        beats.pass(T.multipliedBy(3), well(), level, new Says(N2, END, 9, true, 0));
+        beats.pass(T.multipliedBy(3), well(), level, new Says(N2, END, 0, true, 0));
+        assertThat(reports(HandOverStep.Stalled.class)).isEmpty();
+
+        beats.pass(T.multipliedBy(2), well(), level, new Says(N2, END, 0, true, 0));
+        beats.pass(T, well(), level, new Says(N2, END, 9, true, 0));
+        beats.pass(T, well(), new Says(N3, END, 9, false, 0));
+        assertThat(reports(HandOverStep.Stalled.class))
+                .map(HandOverStep.Stalled::voters)
+                .containsExactly(List.of(N2), List.of(), List.of(N3));
+    }
+
+    private <S extends HandOverStep> List<S> reports(Class<S> type) {
+        return beats.only(Effect.HandOver.class).stream()
+                .map(Effect.HandOver::step)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.murmuration.actor.driver;
 
+import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.core.apply.Change;
 import io.murmuration.core.apply.FoldFailed;
@@ -15,6 +16,8 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.ReleaseFit;
+import io.murmuration.core.model.ReleaseFit.Adoption;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.text.Remedy;
@@ -32,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs an {@link EntityScan} in the background whenever a replica gets a state, after its replay, and when a result may
- * have changed the outcome. It reports the unreadable entities to the other members, any of which may lead. Nothing
- * waits for the scan, so it first checks a sample of each index. Not thread-safe.
+ * have changed the outcome. It reports the {@link ReleaseFit} to Log, and below feature level 8 the unreadable entities
+ * to the other members. Nothing waits for the scan, so it first checks a sample of each index. Not thread-safe.
  */
 final class EntityScanDriver {
     private static final long RESCAN_PAUSE_NANOS = 5_000_000_000L;
@@ -73,6 +76,11 @@ final class EntityScanDriver {
     private long lastResult;
     private long lastUnreadableResult;
     private long undecodableSnapshot;
+
+    /** Whether a value other than an entity was unreadable, and no check has shown since that none is stored. */
+    private boolean failedValue;
+
+    private ReleaseFit reported = ReleaseFit.UNKNOWN;
 
     /** The finding of the previous scan, until its repetition has ended. */
     private String previous = "";
@@ -114,11 +122,17 @@ final class EntityScanDriver {
         }
         found = new UnreadableKeys(scan == null && core.hasState() ? List.of() : suspects);
         // Suspects hold a rollout until there is a state in which to check them.
-        listed = scan != null || !found.keys().isEmpty();
-        if (listed) {
-            node.began(replica.group());
+        if (scan != null || !found.keys().isEmpty()) {
+            list();
         }
         report();
+    }
+
+    private void list() {
+        if (!listed) {
+            listed = true;
+            node.began(replica.group());
+        }
     }
 
     private void begin(RowTable table, Kinds kinds) {
@@ -148,12 +162,16 @@ final class EntityScanDriver {
         }
     }
 
-    void stop() {
+    private void closeScan() {
         if (scan != null) {
             scan.close();
             scan = null;
             sliceAt = Deadline.NEVER;
         }
+    }
+
+    void stop() {
+        closeScan();
         if (listed) {
             listed = false;
             node.ended(replica.group());
@@ -189,16 +207,53 @@ final class EntityScanDriver {
         result.valueEdits().forEach(edit -> {
             byte[] value = Objects.requireNonNull(edit.value());
             if (value.length > 0 && isUnreadable(Row.entityOf(value))) {
-                found.suspect(CellKeys.describe(edit.key()));
                 lastUnreadableResult = lastResult;
-                reportAt = reportAt == Deadline.NEVER ? Deadline.after(host.nanos(), 0) : reportAt;
-                outdated = true;
+                suspect(CellKeys.describe(edit.key()));
             }
         });
         if (result.messages().anyMatch(this::isUnreadable)) {
-            outdated = true;
             lastUnreadableResult = lastResult;
+            suspect(null);
         }
+    }
+
+    /** A dry run could not read an entity, or another value if there is no key. Log learns that before its result. */
+    void failedToRead(@Nullable String entity) {
+        if (core.appliedState().logsResults() && !reported.unreadable()) {
+            suspect(entity);
+            reportFit();
+        }
+    }
+
+    /** It holds a rollout until the next scan has decided. */
+    private void suspect(@Nullable String entity) {
+        if (entity == null) {
+            failedValue = true;
+        } else {
+            found.suspect(entity);
+            reportAt = reportAt == Deadline.NEVER ? Deadline.after(host.nanos(), 0) : reportAt;
+        }
+        outdated = true;
+        list();
+    }
+
+    /** Tells Log if the fit has changed. On the hot path. */
+    void reportFit() {
+        failedValue = values.hadAny() || (failedValue && (outdated || values.isRunning()));
+        boolean unreadable = failedValue || !found.isEmpty();
+        Adoption adoption = adoption();
+        if (unreadable != reported.unreadable() || adoption != reported.adoption()) {
+            reported = new ReleaseFit(adoption, unreadable);
+            host.toLog(new LogMessage.ReleaseIs(reported));
+        }
+    }
+
+    private Adoption adoption() {
+        ReplicaSchema schema = core.hasState() ? core.appliedState().schema() : null;
+        if (schema == null || !core.appliedState().logsResults()) {
+            return Adoption.UNKNOWN;
+        }
+        return schema.types().isReleaseAdopted() ? Adoption.ADOPTED : Adoption.NOT_ADOPTED;
     }
 
     private boolean isUnreadable(Encoded value) {
@@ -210,10 +265,10 @@ final class EntityScanDriver {
         long pause = replayed ? 0 : RESCAN_PAUSE_NANOS;
         replayed = false;
         outdated = false;
-        start();
+        values.start();
+        restart();
         previous = scan == null ? "" : known;
         rescanAt = Deadline.after(host.nanos(), pause);
-        values.start();
     }
 
     void wake() {
@@ -244,15 +299,19 @@ final class EntityScanDriver {
     private void restartAfterPause() {
         String known = sentence();
         long firstStartedAt = startedAt;
-        // A rollout must not see a gap between the two scans.
+        restart();
+        startedAt = firstStartedAt;
+        previous = scan == null ? "" : known;
+    }
+
+    /** A rollout must not see a gap between the two scans. */
+    private void restart() {
         node.began(replica.group());
         try {
             start();
         } finally {
             node.ended(replica.group());
         }
-        startedAt = firstStartedAt;
-        previous = scan == null ? "" : known;
     }
 
     private void runSlice(EntityScan running) {
@@ -275,13 +334,16 @@ final class EntityScanDriver {
         if ((first || slice.ended()) && !sentence().isEmpty()) {
             host.log().warn("[{} machine] {}", replica.label(), sentence());
             report();
-        } else if (slice.ended() && found.isEmpty() && core.appliedState().logsResults()) {
+        } else if (slice.ended() && found.isEmpty() && core.appliedState().logsResults() && sendsKeys(core.members())) {
             // The others may still hold a report of this node's previous release.
             replica.sendToMachines(host, core.members(), new MachineRpc.CannotRead(List.of()));
         }
         if (slice.ended()) {
             distrust(slice.failure() == null ? result.scan().mismatched() : List.of());
-            stop();
+            closeScan();
+            if (!outdated) {
+                stop();
+            }
         } else {
             sliceAt = node.nextTurn(host.nanos());
         }
@@ -303,11 +365,17 @@ final class EntityScanDriver {
 
     private void report() {
         List<String> keys = found.keys();
-        reportAt = keys.isEmpty() ? Deadline.NEVER : Deadline.after(host.nanos(), MachineRpc.CannotRead.REPEAT_NANOS);
         Members members = core.hasState() ? core.members() : membersBeforeRestart;
-        if (!keys.isEmpty() && members.featureLevel() >= FeatureLevel.CHECKED_REPLAY) {
+        reportAt = keys.isEmpty() ? Deadline.NEVER : Deadline.after(host.nanos(), MachineRpc.CannotRead.REPEAT_NANOS);
+        if (!keys.isEmpty() && sendsKeys(members)) {
             replica.sendToMachines(host, members, new MachineRpc.CannotRead(keys));
         }
+    }
+
+    /** A leader of release 0.5.0 needs them even if it logs results, because it ignores the announced fit. */
+    private static boolean sendsKeys(Members members) {
+        return members.featureLevel() >= FeatureLevel.CHECKED_REPLAY
+                && members.featureLevel() < FeatureLevel.BOUNDED_REPLIES;
     }
 
     void undecodable(long snapshot) {

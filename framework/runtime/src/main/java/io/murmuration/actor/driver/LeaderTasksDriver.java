@@ -44,6 +44,7 @@ final class LeaderTasksDriver implements LeaderPort {
     private final @Nullable EffectRunner effects;
     private final LeaderTasks tasks;
     private final WakeTimer timer;
+    private final EntityScanDriver scan;
     private long reportAt = Deadline.NEVER;
     private long unreported;
 
@@ -57,6 +58,7 @@ final class LeaderTasksDriver implements LeaderPort {
             WakeTimer timer,
             Executor background,
             @Nullable EffectRunner effects,
+            EntityScanDriver scan,
             HeapQuota room) {
         this.replica = replica;
         this.core = core;
@@ -66,6 +68,7 @@ final class LeaderTasksDriver implements LeaderPort {
         this.tasks = new LeaderTasks(
                 core, effects == null ? EffectRunner.limitsOf(DeliverySettings.DEFAULT) : effects.limits(), this);
         this.timer = timer;
+        this.scan = scan;
         tasks.limitData(room);
     }
 
@@ -211,6 +214,11 @@ final class LeaderTasksDriver implements LeaderPort {
     @Override
     public void dryRunEnded(DryRun.Result result) {
         host.toLog(new LogMessage.DryRunEnded(result));
+    }
+
+    @Override
+    public void failedToRead(@Nullable String entity) {
+        scan.failedToRead(entity);
     }
 
     @Override

@@ -259,6 +259,8 @@ public final class LogDriver {
                 // The node's callers wait while a removed replica stops, and its results are about to be erased.
                 host.toGroup(new GroupMessage.CommitNoted());
             }
+        } else if (message instanceof LogMessage.ReleaseIs m) {
+            perform(core.releaseIs(m.fit(), now));
         } else if (message instanceof LogMessage.Obsolete m) {
             perform(core.obsolete(m.index(), now));
         } else if (message instanceof LogMessage.ReadForArchive m) {

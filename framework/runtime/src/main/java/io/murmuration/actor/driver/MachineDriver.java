@@ -116,9 +116,9 @@ public final class MachineDriver implements Port {
                 ? null
                 : new StateHashSchedule(core, results, exchange, host, budget, background, () -> stopped);
         this.memory = new MachineMemory(core, budget, host, wake);
-        this.leading = new LeaderTasksDriver(replica, core, host, timer, copying, effects, memory);
         this.values = new ValueCheckDriver(replica.group(), core, host, scans, background);
         this.scan = new EntityScanDriver(replica, core, host, scans, background, values);
+        this.leading = new LeaderTasksDriver(replica, core, host, timer, copying, effects, scan, memory);
         this.purges = new ReplicaPurges(replica, core, host, copying, scan::leaveOldFiles);
         FeedRows events = core.appliedState().feed();
         this.feed = events == null ? null : new FeedDriver(core, events, host, budget.scans(), copying);
@@ -140,6 +140,7 @@ public final class MachineDriver implements Port {
     public void start() {
         perform(core.start());
         checkStoredValues();
+        scan.reportFit();
         leading.step();
         perform(memory.adjust(leading.latest()));
     }
@@ -205,6 +206,7 @@ public final class MachineDriver implements Port {
             scan.wake();
             values.wake();
         }
+        scan.reportFit();
         timer.ensure(values.wakeAt());
         timer.ensure(scan.wakeAt());
         if (shrinkage.isDue(core.appliedState().table(), diskStatus().level(), host.nanos())) {

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * events take turns with the node's other scans. Not thread-safe.
  */
 final class ValueCheckDriver {
+    private static final long RECOUNT_NANOS = 1_000_000_000;
+
     private final String group;
     private final Machine<?> core;
     private final ReplicaHost host;
@@ -34,6 +36,12 @@ final class ValueCheckDriver {
 
     private long sliceAt = Deadline.NEVER;
 
+    /** Whether the last check that ended had found a value. Only another check withdraws that. */
+    private boolean hadAny;
+
+    /** When to see whether those values are still stored as they were. */
+    private long recountAt = Deadline.NEVER;
+
     ValueCheckDriver(String group, Machine<?> core, ReplicaHost host, EntityScans node, Executor background) {
         this.group = group;
         this.core = core;
@@ -52,10 +60,15 @@ final class ValueCheckDriver {
         closedForPause = false;
         long number = abandon();
         Supplier<UnreadableValues> job = UnreadableValues.check(core, () -> current != number);
-        setRunning(job != null);
+        if (job == null && hadAny) {
+            UnreadableValues none = new UnreadableValues(core.applied().index());
+            job = () -> none;
+        }
+        Supplier<UnreadableValues> chosen = job;
+        setRunning(chosen != null);
         holdsFiles = running;
-        if (job != null) {
-            background.execute(() -> host.toMachine(new MachineMessage.Checked(number, job.get())));
+        if (chosen != null) {
+            background.execute(() -> host.toMachine(new MachineMessage.Checked(number, chosen.get())));
         }
     }
 
@@ -79,6 +92,7 @@ final class ValueCheckDriver {
         }
         found = null;
         sliceAt = Deadline.NEVER;
+        recountAt = Deadline.NEVER;
         return next;
     }
 
@@ -101,14 +115,35 @@ final class ValueCheckDriver {
         holdsFiles = found.holdsFiles();
         setRunning(!found.isComplete());
         sliceAt = running ? node.nextTurn(host.nanos()) : Deadline.NEVER;
+        if (!running) {
+            hadAny = found.hasFoundAny();
+            recountAt = hadAny ? Deadline.after(host.nanos(), RECOUNT_NANOS) : Deadline.NEVER;
+        }
         return !running;
     }
 
+    /** A value that is gone from its row may have moved, as a timer does when it is parked or set aside. */
+    private void recount() {
+        if (hasFoundAny()) {
+            recountAt = Deadline.after(host.nanos(), RECOUNT_NANOS);
+        } else {
+            start();
+        }
+    }
+
+    /** Whether the last check that ended had found a value. */
+    boolean hadAny() {
+        return hadAny;
+    }
+
     long wakeAt() {
-        return sliceAt;
+        return Deadline.earlier(sliceAt, recountAt);
     }
 
     void wake() {
+        if (Deadline.due(recountAt, host.nanos())) {
+            recount();
+        }
         if (found != null && Deadline.due(sliceAt, host.nanos())) {
             if (holdsFiles && node.isPaused(host.nanos())) {
                 sliceAt = node.nextTurn(host.nanos());

@@ -35,6 +35,7 @@ import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
@@ -62,8 +63,6 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
@@ -102,7 +101,6 @@ final class UnreadableEntitiesTest {
     private final EntityScans followersNode = new EntityScans();
     private final List<Member> running = new ArrayList<>();
     private Members members = Members.voting(List.of(LEADER, FOLLOWER)).withFeatureLevel(FeatureLevel.LATEST);
-    private VoterTypes voters = VoterTypes.EQUAL;
     private @Nullable SimTableFiles followersFiles;
     private long now;
     private long wallMillis = 1;
@@ -137,6 +135,7 @@ final class UnreadableEntitiesTest {
         for (int index = 5_001; index < 5_010; index++) {
             follower.commit(new Entry(new EntryId(index, 1), 5_000, new Payload.Tick()));
         }
+        pass(1_200);
         assertThat(follower.values().total()).isZero();
     }
 
@@ -214,6 +213,7 @@ final class UnreadableEntitiesTest {
 
     @Test
     void theLeaderRefusesOnlyWhatAFollowerCannotRead() {
+        foldOnAllMembers();
         Image<?> image = image(2, "k0"::equals);
         Member leader = leader(image);
         follower(STRICT, image);
@@ -231,6 +231,7 @@ final class UnreadableEntitiesTest {
 
     @Test
     void aReportDoesNotAffectACommittedCommand() {
+        foldOnAllMembers();
         Image<?> image = image(1, key -> true);
         Member leader = leader(image);
         follower(STRICT, image);
@@ -244,6 +245,7 @@ final class UnreadableEntitiesTest {
 
     @Test
     void theLeaderAcceptsTheEntityAgainAfterARollback() {
+        foldOnAllMembers();
         Image<?> image = image(1, key -> true);
         Member leader = leader(image);
         Member upgraded = follower(STRICT, image);
@@ -258,23 +260,25 @@ final class UnreadableEntitiesTest {
     }
 
     @Test
-    void aCleanScanWithdrawsTheReportOfThePreviousRelease() {
+    void aLeaderOfLevelSevenStillGetsTheKeysAndTheirWithdrawal() {
+        members = Members.voting(List.of(LEADER, FOLLOWER)).withFeatureLevel(FeatureLevel.LOGGED_RESULTS);
         Image<?> image = image(1, key -> true);
-        Member leader = leader(image);
-        Entry description = leader.describe();
+        Entry description = leader(image).describe();
         Member upgraded = follower(STRICT, image);
         pass(100);
-        assertThat(leader.refuses("k0")).isTrue();
+        assertThat(upgraded.sent).contains(new MachineRpc.CannotRead(List.of("k0")));
 
         upgraded.stop();
-        follower(LENIENT, image).driver.receive(new MachineMessage.Committed(List.of(description), false));
+        Member rolledBack = follower(LENIENT, image);
+        rolledBack.driver.receive(new MachineMessage.Committed(List.of(description), false));
         pass(200);
 
-        assertThat(leader.refuses("k0")).isFalse();
+        assertThat(rolledBack.sent).contains(new MachineRpc.CannotRead(List.of()));
     }
 
     @Test
     void anEntityBeyondTheBoundIsReportedFromItsFirstFailureOn() {
+        foldOnAllMembers();
         Image<?> image = image(3_000, key -> true);
         Member leader = leader(image);
         Member follower = follower(STRICT, image);
@@ -305,6 +309,7 @@ final class UnreadableEntitiesTest {
 
     @Test
     void aSnapshotWithTheRepairedEntityEndsTheReport() {
+        foldOnAllMembers();
         Image<?> image = image(1, key -> true);
         Member leader = leader(image);
         Member follower = follower(STRICT, image);
@@ -343,8 +348,7 @@ final class UnreadableEntitiesTest {
         pass(200);
 
         assertThat(follower.finding()).contains("(count 1, first \"k1\")");
-        assertThat(leader.refuses("k0")).isFalse();
-        assertThat(leader.refuses("k1")).isTrue();
+        assertThat(follower.announcesUnreadable()).isTrue();
     }
 
     @Test
@@ -358,6 +362,8 @@ final class UnreadableEntitiesTest {
 
         follower.driver.receive(new MachineMessage.Committed(
                 List.of(new Entry(log.get(0).id(), 1, new Payload.SchemaChanged(other)), log.get(1)), false));
+        assertThat(followersNode.running()).as("before the scan").containsExactly("g");
+        assertThat(follower.announcesUnreadable()).isTrue();
         pass(200);
         assertThat(follower.finding()).contains("(count 1, first \"k0\")");
         assertThat(follower.values().timers()).isOne();
@@ -365,31 +371,13 @@ final class UnreadableEntitiesTest {
         follower.driver.receive(new MachineMessage.Committed(List.of(deletion), false));
         pass(11_000);
         assertThat(follower.finding()).isEmpty();
-        assertThat(leader.refuses("k0")).isFalse();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aVoterWithUnreadableEntitiesHoldsUpNoOthersUnlessTheQuorumNeedsIt(boolean needed) {
-        Peer third = new Peer("n3", ID);
-        members = Members.voting(List.of(LEADER, FOLLOWER, third)).withFeatureLevel(FeatureLevel.LATEST);
-        Image<?> image = image(1, key -> true);
-        Member leader = leader(image);
-        leader.describe();
-        var lacking = new VoterTypes.Voter("n2", Set.of(Value.class.getName()), Set.of(), false);
-        voters = new VoterTypes(List.of(lacking), needed ? List.of(third) : List.of(), false, false);
-        assertThat(leader.refuses("k1")).isTrue();
-
-        follower(STRICT, image);
-        pass(100);
-
-        assertThat(leader.refuses("k0")).isTrue();
-        assertThat(leader.refuses("k1")).isEqualTo(needed);
+        assertThat(follower.announcesUnreadable()).isFalse();
+        assertThat(followersNode.running()).isEmpty();
     }
 
     @Test
-    void aLearnerHoldsUpNoEntityOnceResultsAreLogged() {
-        members = members.then(List.of(LEADER), List.of(), List.of(FOLLOWER));
+    void noMemberHoldsUpAnEntityOnceResultsAreLogged() {
+        members = Members.voting(List.of(LEADER, FOLLOWER)).withFeatureLevel(FeatureLevel.LOGGED_RESULTS);
         Image<?> image = image(1, key -> true);
         Member leader = leader(image);
         follower(STRICT, image);
@@ -397,9 +385,48 @@ final class UnreadableEntitiesTest {
         assertThat(leader.refuses("k0")).isTrue();
 
         leader.describe();
-        pass(11_000);
+        pass(2_000);
 
         assertThat(leader.refuses("k0")).isFalse();
+    }
+
+    @Test
+    void aLeaderLeavesWhatItCannotReadToAnotherVoterBeforeItsScanHasEnded() {
+        List.of(false, true).forEach(this::meetUnreadable);
+    }
+
+    private void meetUnreadable(boolean timer) {
+        Member canary = follower(STRICT, image(1, key -> true, UNREADABLE_TIMER));
+        canary.describe();
+        Entry entry = timer ? new Entry(new EntryId(3, 1), 5_000, new Payload.Tick()) : put(3, "k0", 1);
+        var withReader = new VoterTypes(List.of(), List.of(), false, true, true, List.of("n1"), true);
+        var withStopped = new VoterTypes(List.of(), List.of(LEADER), false, true, true, List.of(), true);
+
+        assertThat(canary.dryRun(entry, withReader).successors()).containsExactly("n1");
+        assertThat(canary.announcesUnreadable()).isTrue();
+        assertThat(canary.dryRun(entry, withStopped).replaced().get(3L))
+                .asString()
+                .contains(timer ? "Parked" : "BACKLOG_FULL");
+    }
+
+    @Test
+    void aTimerThatIsSetAsideStillCountsAsUnreadable() {
+        foldOnAllMembers();
+        Member follower = follower(STRICT, image(1, key -> true, UNREADABLE_TIMER));
+        Payload held = new Payload.Held(new Payload.Tick(), new ManagedState.SetAside("it cannot be read"));
+        pass(200);
+
+        follower.driver.receive(
+                new MachineMessage.Committed(List.of(new Entry(new EntryId(2, 1), 5_000, held)), false));
+
+        assertThat(follower.core.managed().timers().get(0).hold()).isInstanceOf(ManagedState.SetAside.class);
+        assertThat(follower.values().timers()).isOne();
+        pass(3_000);
+        assertThat(follower.values().timers()).isOne();
+    }
+
+    private void foldOnAllMembers() {
+        members = Members.voting(List.of(LEADER, FOLLOWER)).withFeatureLevel(FeatureLevel.CHECKED_REPLAY);
     }
 
     /** The state after one command for each of the entities k0, k1 and so on. */
@@ -444,6 +471,7 @@ final class UnreadableEntitiesTest {
         final Machine<Entities<Value>> core;
         final MachineDriver driver;
         final List<LogMessage> toLog = new ArrayList<>();
+        final List<Object> sent = new ArrayList<>();
         private final Codec release;
         private final @Nullable SimTableFiles files;
         private final ArrayDeque<MachineMessage> mailbox = new ArrayDeque<>();
@@ -502,6 +530,13 @@ final class UnreadableEntitiesTest {
             return ((StatusPart.OfMachine) driver.status()).managed().blocked().unreadable();
         }
 
+        boolean announcesUnreadable() {
+            return toLog.stream()
+                    .filter(LogMessage.ReleaseIs.class::isInstance)
+                    .map(message -> ((LogMessage.ReleaseIs) message).fit().unreadable())
+                    .reduce(false, (earlier, later) -> later);
+        }
+
         String finding() {
             return Objects.requireNonNull(((StatusPart.OfMachine) driver.status()).table())
                     .unreadable();
@@ -509,12 +544,17 @@ final class UnreadableEntitiesTest {
 
         /** What this member would log for the entry. */
         Payload decide(Entry entry) {
-            mailbox.add(new MachineMessage.RunDry(new DryRun(1, List.of(entry), false, false, voters)));
+            return dryRun(entry, VoterTypes.EQUAL).replaced().getOrDefault(entry.index(), entry.payload());
+        }
+
+        DryRun.Result dryRun(Entry entry, VoterTypes voters) {
+            driver.receive(new MachineMessage.RunDry(new DryRun(1, List.of(entry), false, false, voters)));
             step();
-            return ((LogMessage.DryRunEnded) toLog.remove(toLog.size() - 1))
-                    .result()
-                    .replaced()
-                    .getOrDefault(entry.index(), entry.payload());
+            return toLog.stream()
+                    .filter(LogMessage.DryRunEnded.class::isInstance)
+                    .map(message -> ((LogMessage.DryRunEnded) message).result())
+                    .reduce((earlier, later) -> later)
+                    .orElseThrow();
         }
 
         Entry describe() {
@@ -552,6 +592,7 @@ final class UnreadableEntitiesTest {
 
         @Override
         public void send(Endpoint endpoint, String node, Wire wire) {
+            sent.add(wire.body());
             running.stream()
                     .filter(member -> member.core.blueprint().self().node().equals(node))
                     .forEach(member -> member.toMachine(wire));

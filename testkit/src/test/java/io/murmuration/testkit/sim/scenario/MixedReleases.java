@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.Group;
+import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.driver.HandlerSlots;
@@ -13,7 +14,7 @@ import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc;
-import io.murmuration.core.model.MachineRpc;
+import io.murmuration.core.model.ReleaseFit;
 import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
@@ -58,7 +59,7 @@ final class MixedReleases extends EngineGroup {
     /** Which messages from the Log of the third node are lost. */
     Predicate<Object> lostFromThird = message -> false;
 
-    /** Whether the third node reports an unreadable entity. */
+    /** Whether the third node announces that it has failed to read a value. */
     boolean thirdReports;
 
     /** Whether no leadership transfer succeeds. */
@@ -192,6 +193,11 @@ final class MixedReleases extends EngineGroup {
         node.host().start();
     }
 
+    /** Stalls an actor for a minute. */
+    void hang(SimNode node, ActorKind actor) {
+        engine.stalled().begin(node, actor, now(), now() + 60_000 * FaultProfile.MILLI);
+    }
+
     SimNode leader() {
         return nodes().stream().filter(SimNode::leads).findFirst().orElseThrow();
     }
@@ -244,12 +250,9 @@ final class MixedReleases extends EngineGroup {
             if (lostFromThird.test(message.body())) {
                 return;
             } else if (thirdReports) {
-                super.transmit(
-                        node,
-                        ActorKind.MACHINE,
-                        other,
-                        ActorKind.MACHINE,
-                        new Wire(message.group(), message.from(), new MachineRpc.CannotRead(List.of("other"))));
+                thirdReports = false;
+                var fit = new ReleaseFit(ReleaseFit.Adoption.ADOPTED, true);
+                node.post(ActorKind.MACHINE, ActorKind.LOG, new LogMessage.ReleaseIs(fit));
             }
         }
         if (message.body() instanceof LogRpc.ReleaseChecked) {

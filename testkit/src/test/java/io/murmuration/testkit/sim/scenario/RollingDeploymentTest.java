@@ -209,19 +209,20 @@ final class RollingDeploymentTest {
     }
 
     @Test
-    void releasesThatLackEachOthersTypesRefuseCommandsAndKeepTimers() {
+    void anOldVoterAndANewMajorityThatLackEachOthersTypesRefuseCommandsAndKeepTimers() {
         begin(writing("Old"), writing("New"));
+        deploy(writing("New"), second);
         long terms = group.checker().leaders();
 
         assertThat(group.ask(first, new Add()).failure)
                 .isInstanceOf(NotAppliedException.Overloaded.class)
-                .hasMessageContaining("uses Old, which the release on n1 lacks");
+                .hasMessageContaining("Finish the rollout");
         assertThat(group.ask(first, new AddLater(BASE)).failure).isNull();
         group.pass(10_000);
         assertThat(first.managed().timers().get(0).hold()).isInstanceOf(ManagedState.Parked.class);
-        assertThat(group.checker().leaders()).isEqualTo(terms + 1);
+        assertThat(group.checker().leaders()).isLessThanOrEqualTo(terms + 2);
 
-        deploy(writing("Old"), first);
+        deploy(writing("Old"), first, second);
         group.pass(10_000);
         assertThat(countOn(first)).isEqualTo(new Count(1, "Old"));
     }

@@ -278,7 +278,7 @@ final class SchemaScenariosTest {
         SimNode leader = group.leader();
         assertThat(leader.managed().timers())
                 .hasSize(8)
-                .filteredOn(timer -> timer.hold() instanceof ManagedState.SetAside)
+                .filteredOn(timer -> timer.hold() instanceof ManagedState.Parked)
                 .hasSize(2);
 
         long changes = changes();

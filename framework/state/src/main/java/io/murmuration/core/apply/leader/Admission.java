@@ -239,7 +239,11 @@ final class Admission {
             return new Refusal(FailureCause.INDEX_NOT_READY, why, failure).awaiting(building.awaited());
         }
         if (state.logsResults() && failure.unreadableEntity() != null) {
-            return WithheldEntities.refusalOf(thrown, next.entry().id().term());
+            // The queue changes with the leader. All timers are then tried, so that one entity holds up no other.
+            String remedy = " The leader needs the release that wrote it, or another that reads it.";
+            return new Refusal(FailureCause.UNREADABLE_ENTITY, ReplyLimits.truncated(thrown.getMessage() + remedy))
+                    .awaiting("a release that reads their entities (leader of term "
+                            + next.entry().id().term() + ")");
         }
         if (Refusals.isOfSize(thrown)) {
             return new Refusal(FailureCause.TOO_LARGE, why, failure);

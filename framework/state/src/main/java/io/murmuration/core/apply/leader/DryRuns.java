@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ final class DryRuns {
     private final SentCommands sent;
     private final Supplier<Set<String>> unavailable;
     private final RowTable.Guard guard;
+    private final BiPredicate<String, String> declares;
     private final LeaderPort port;
     private final BiConsumer<Payload.EffectCompleted, Refusal> resultRefused;
     private HeapQuota room = HeapQuota.UNLIMITED;
@@ -70,6 +72,7 @@ final class DryRuns {
             SentCommands sent,
             Supplier<Set<String>> unavailable,
             RowTable.Guard guard,
+            BiPredicate<String, String> declares,
             LeaderPort port,
             BiConsumer<Payload.EffectCompleted, Refusal> resultRefused) {
         this.resultRefused = resultRefused;
@@ -78,6 +81,7 @@ final class DryRuns {
         this.sent = sent;
         this.unavailable = unavailable;
         this.guard = guard;
+        this.declares = declares;
         this.port = port;
     }
 
@@ -263,7 +267,7 @@ final class DryRuns {
         long heapMax = HeapData.of(speculative.state) + Machine.SLICE_HEAP_BYTES;
         int count = 0;
         long resultBytes = 0;
-        ReleaseGuard releases = new ReleaseGuard(speculative.state, next);
+        ReleaseGuard releases = new ReleaseGuard(speculative.state, next, declares);
         while (count < next.entries().size()
                 && copy != null
                 && resultBytes < RESULT_BYTES_MAX

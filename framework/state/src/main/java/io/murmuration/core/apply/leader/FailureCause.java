@@ -24,14 +24,14 @@ public enum FailureCause {
     INDEX_NOT_READY(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
     /** The command of a machine version has failed, and no other may overtake it. */
     UPGRADE_PENDING(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
-    /** A voter cannot read the result, or the leader would drop the fields of a newer release. */
+    /** A voter cannot read the result, or the leader cannot read, or would drop, what another release has stored. */
     RELEASES_DIFFER(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
     /** A former leader is still in its dry run of this command. */
     FOLD_UNFINISHED(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
     SENT_TOO_LARGE(FAILED, SET_ASIDE, RETRIED, RETRIED, REFUSED, RETRIED),
     /** This release cannot read a stored command or effect. The delivery of an effect fails before any dry run. */
     UNREADABLE(EXEMPT, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
-    /** The leader or a voter cannot read an entity or row. The idempotency key stays free for another release. */
+    /** No voter can read an entity or row. The idempotency key stays free for another release. */
     UNREADABLE_ENTITY(FAILED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
     /** An entity, a row or an event cannot be stored. Without logged results, also the above. */
     BAD_VALUE(FAILED, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
@@ -85,6 +85,11 @@ public enum FailureCause {
     /** Whether it depends on encoded sizes, so that only a logged result can refuse a request for it. */
     boolean isOfSize() {
         return this == SENT_TOO_LARGE || this == TOO_LARGE;
+    }
+
+    /** Whether the leader's release has failed to read a stored value. */
+    boolean isOfReading() {
+        return this == UNREADABLE || this == UNREADABLE_ENTITY;
     }
 
     /** Whether it ends without a new release or an operator. */

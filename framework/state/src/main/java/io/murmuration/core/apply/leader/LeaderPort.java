@@ -44,6 +44,9 @@ public interface LeaderPort {
     /** Sends a message to the Machines of the other members, if there are any. */
     default void tellMembers(MachineRpc message) {}
 
+    /** A dry run could not read the entity with this key, or else a timer. */
+    default void failedToRead(@Nullable String entity) {}
+
     /** Logs a problem for the operator. Repeated reports may be dropped. */
     void report(String sentence, @Nullable Throwable cause);
 

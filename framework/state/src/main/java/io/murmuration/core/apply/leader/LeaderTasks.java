@@ -91,6 +91,7 @@ public final class LeaderTasks {
                 deliveries::unavailable,
                 new RowTable.Guard(
                         withheld::requireReadable, relations == null ? any -> {} : relations::require, port::warn),
+                relations == null ? (node, name) -> true : relations::isDeclaredOn,
                 port,
                 (completed, refusal) -> deliveries.resultRefused(completed, refusal, steppedAt));
         this.reports = state.schema() == null ? null : new SchemaReports(state, state.schema(), port);
@@ -138,8 +139,7 @@ public final class LeaderTasks {
 
     /** Another node reports the entities that its release cannot decode. */
     public void cannotRead(Peer from, List<String> keys, long now) {
-        // A learner applies a logged result without decoding it, and never leads.
-        if (state.logsResults() ? state.members().votes(from) : state.members().contains(from)) {
+        if (!state.logsResults() && state.members().contains(from)) {
             withheld.reported(from.node(), keys, now);
         }
     }
@@ -195,9 +195,9 @@ public final class LeaderTasks {
     /** Log requests a dry run. */
     public void dryRun(DryRun request) {
         if (relations != null) {
-            request.voters().silent().forEach(relations::forget);
+            relations.ignore(request.voters().silent());
         }
-        dryRuns.requested(withheld.withoutReporters(request, state).under(request.disk()));
+        dryRuns.requested(request);
     }
 
     /** Log appends entries without dry runs again, so their copy of the state is dropped. */
@@ -267,7 +267,7 @@ public final class LeaderTasks {
                     "an observer or its fold threw (the logged result is applied) index=" + unobserved.index(),
                     unobserved.getCause());
         }
-        withheld.expire(now);
+        withheld.expire(state.logsResults(), now);
         dryRuns.unfinished.expire(now);
         retention.step(now);
         if (reports != null) {

@@ -44,6 +44,7 @@ final class ManagedObserver {
     private long scannedAt;
     private long droppedBeforeMillis = Long.MIN_VALUE;
     private UnreadableValues unreadable = new UnreadableValues(0);
+    private UnreadableValues.Counts counted = UnreadableValues.Counts.NONE;
 
     ManagedObserver(AppliedState<?> state, MachineOptions options, DeliveryLimits limits) {
         this.state = state;
@@ -97,7 +98,15 @@ final class ManagedObserver {
             return UnreadableValues.Counts.NONE;
         }
         unreadable = result;
-        return result.in(state);
+        counted = result.hasFoundAny() ? counted : UnreadableValues.Counts.NONE;
+        return countUnreadable();
+    }
+
+    /** A value may have moved to another row, so only a clean check ends the finding. */
+    private UnreadableValues.Counts countUnreadable() {
+        UnreadableValues.Counts stored = unreadable.in(state);
+        counted = stored.total() > 0 ? stored : counted;
+        return counted;
     }
 
     ManagedView view(ManagedView.Delivering delivering, long wantedKeyBytes, long now, long wallClock) {
@@ -139,7 +148,7 @@ final class ManagedObserver {
                         tables.timers.parkedCount(),
                         tables.timers.setAsideCount(),
                         tables.timers.firstSetAside(),
-                        unreadable.in(state),
+                        countUnreadable(),
                         tables.timers.awaitingQueues(),
                         state.counts().dropped()),
                 keyLimit(keyMillis, wantedKeyBytes),

@@ -33,6 +33,7 @@ final class RelationSupport {
     /** What this leader has added to the schema, until a quorum has announced it. */
     private Set<String> unconfirmed = Set.of();
 
+    private List<Peer> stopped = List.of();
     private boolean led;
     private boolean answers;
     private long repeatAt = Deadline.NEVER;
@@ -53,9 +54,10 @@ final class RelationSupport {
         announced.put(from, new Announced(message.relations(), Deadline.after(now, VALID_NANOS)));
     }
 
-    /** A voter has stopped. */
-    void forget(Peer voter) {
-        announced.remove(voter);
+    /** These voters count as stopped. */
+    void ignore(List<Peer> voters) {
+        stopped = voters;
+        voters.forEach(announced::remove);
     }
 
     /** Called before each dry run. {@code leads} says whether this leader has applied the first entry of its term. */
@@ -88,6 +90,13 @@ final class RelationSupport {
         });
     }
 
+    /** Whether a node has lately announced a relation. */
+    boolean isDeclaredOn(String node, String name) {
+        return announced.entrySet().stream()
+                .anyMatch(each -> each.getKey().node().equals(node)
+                        && each.getValue().relations().contains(name));
+    }
+
     long wakeAt() {
         return repeatAt;
     }
@@ -96,7 +105,7 @@ final class RelationSupport {
     void require(String name) {
         if (!announced.isEmpty()) {
             announced.forEach((peer, last) -> {
-                if (!last.relations().contains(name) && state.members().contains(peer)) {
+                if (!last.relations().contains(name) && state.members().contains(peer) && !stopped.contains(peer)) {
                     throw IndexNotReady.undeclaredOn(peer.node(), name);
                 }
             });

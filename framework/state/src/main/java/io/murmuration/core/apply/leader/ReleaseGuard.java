@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * It prefers to leave the command to a voter that can do better. It decodes nothing while releases are equal.
  *
  * @param state the speculative state, before each change
+ * @param declares whether a node is known to declare a table or kind
  */
-record ReleaseGuard(AppliedState<?> state, DryRun request) {
+record ReleaseGuard(AppliedState<?> state, DryRun request, BiPredicate<String, String> declares) {
 
     private static final int NAME_CHARS_MAX = 60;
 
@@ -74,15 +76,39 @@ record ReleaseGuard(AppliedState<?> state, DryRun request) {
         return refusal != null || voters().isEmpty() ? refusal : checkWritten(next, change, ofTimer, types);
     }
 
-    /** Leaves a fold that needs a new table to a voter whose release does without. */
-    void postponeIfOfNewTable(Refusal refusal) {
+    /**
+     * Leaves a failed fold to a voter whose release does without its new table or kind, or reads its stored values.
+     * Returns the refusal to log, which is temporary if such a voter may yet lead.
+     *
+     * @throws Postponed if it needs another leader
+     */
+    Refusal afterFailure(Refusal refusal) {
+        if (refusal.cause().isOfReading() && state.logsResults()) {
+            awaitAnnouncements();
+            defer(request.voters().readers());
+            return request.voters().othersMayRead() ? unreadableHere(refusal) : refusal;
+        }
         if (refusal.thrown() != null
                 && refusal.thrown().getCause() instanceof IndexNotReady cause
                 && !cause.relation().isEmpty()
                 && !StoredRelations.hasData(Objects.requireNonNull(state.table()), cause.relation())) {
             awaitAnnouncements();
-            deferTo(voter -> !voter.yields() && voter.lacks().contains(StoredRelations.label(cause.relation())));
+            // A voter that lacks a kind also lacks its commands, so it is among those that differ.
+            deferTo(voter -> !voter.yields()
+                    && (StoredRelations.isKind(cause.relation())
+                            ? !declares.test(voter.node(), cause.relation())
+                            : voter.lacks().contains(StoredRelations.label(cause.relation()))));
         }
+        return refusal;
+    }
+
+    /** The queue changes with the leader. All timers are then tried, so that one holds up no other. */
+    private Refusal unreadableHere(Refusal refusal) {
+        String why = "The leader's release cannot read a stored value, and no voter that may read it can take over. "
+                + refusal.why();
+        return new Refusal(FailureCause.RELEASES_DIFFER, ReplyLimits.truncated(why))
+                .awaiting("a release that reads them (leader of term "
+                        + request.entries().get(0).term() + ")");
     }
 
     /** Records the forms that this release may write from now on, before its first result in them. */
@@ -97,14 +123,19 @@ record ReleaseGuard(AppliedState<?> state, DryRun request) {
                 .anyMatch(voter -> voter.lacks().contains(loss.own().text())));
         List<String> adopted = Stream.concat(
                         accepted.stream().flatMap(TypeHistory.Loss::accepted),
-                        types.unknown().stream()
-                                .filter(own -> voters().stream().allMatch(voter -> new VoterForms(voter).reads(own))))
+                        types.unknown().stream().filter(this::mayAdopt))
                 .map(TypeFingerprint::text)
                 .toList();
         if (!adopted.isEmpty() && request.mayPrepend()) {
             throw new Postponed(request.after(new Payload.SchemaChanged(
                     new SchemaChange(SchemaChange.Step.ADOPT, "", String.join("\n", adopted)).text())));
         }
+    }
+
+    private boolean mayAdopt(TypeFingerprint own) {
+        return own.type().equals(TypeHistory.RELEASE)
+                ? request.voters().uniform()
+                : voters().stream().allMatch(voter -> new VoterForms(voter).reads(own));
     }
 
     private @Nullable Refusal checkReplaced(Change change, Set<String> ofTimer, Standing types) {
@@ -189,8 +220,10 @@ record ReleaseGuard(AppliedState<?> state, DryRun request) {
     }
 
     private void deferTo(Predicate<Voter> helps) {
-        List<String> successors =
-                voters().stream().filter(helps).map(Voter::node).toList();
+        defer(voters().stream().filter(helps).map(Voter::node).toList());
+    }
+
+    private void defer(List<String> successors) {
         if (!successors.isEmpty() && request.voters().mayDefer()) {
             throw new Postponed(request.deferredTo(successors));
         }

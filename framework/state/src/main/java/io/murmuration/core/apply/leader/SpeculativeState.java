@@ -97,7 +97,10 @@ final class SpeculativeState {
             refusal = applyIfAdmitted(next, conditions);
         } catch (FoldFailed failure) {
             refusal = admission.refusalOf(next, failure);
-            releases.postponeIfOfNewTable(refusal);
+            if (refusal.cause().isOfReading()) {
+                port.failedToRead(failure.unreadableEntity());
+            }
+            refusal = releases.afterFailure(refusal);
         }
         if (refusal != null && decidesResults() && admission.answersWith(next, refusal)) {
             refusal = refuseRequest(next, refusal.why(), conditions);

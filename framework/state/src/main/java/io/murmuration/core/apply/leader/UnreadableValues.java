@@ -10,6 +10,7 @@ import io.murmuration.core.apply.feed.EventScan;
 import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.rows.RowFormat;
 import io.murmuration.core.apply.rows.ValueRows;
+import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
@@ -20,6 +21,7 @@ import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.TimerKey;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -48,12 +50,13 @@ public final class UnreadableValues {
     private final UnreadableRows keyRows = new UnreadableRows();
     private @Nullable ValueRows rows;
     private @Nullable EventScan events;
+    private Set<String> dropping = Set.of();
     private String example = "";
 
     /**
      * How many values are unreadable.
      *
-     * @param timers the timers that are not set aside
+     * @param timers the timers, including those that are parked or set aside
      * @param effects the effects, including sent commands
      * @param replies the replies of idempotency keys
      * @param events the retained events
@@ -83,7 +86,8 @@ public final class UnreadableValues {
         }
     }
 
-    UnreadableValues(long index) {
+    /** Creates the result for the state at an index that has no such values. */
+    public UnreadableValues(long index) {
         this.index = index;
     }
 
@@ -100,6 +104,8 @@ public final class UnreadableValues {
         ManagedState state = tables.copy();
         UnreadableValues found = new UnreadableValues(core.applied().index());
         found.events = feed == null ? null : new EventScan(feed);
+        ReplicaSchema schema = core.appliedState().schema();
+        found.dropping = schema == null ? Set.of() : Set.copyOf(schema.kinds().dropping());
         Blueprint<?> blueprint = core.blueprint();
         RowCounters counters = state.rows();
         if (counters == null) {
@@ -146,8 +152,7 @@ public final class UnreadableValues {
     private void checkRow(Row row, StateMachine<?> machine, Codec codec) {
         Record content = RowFormat.contentOf(row);
         if (content instanceof ManagedState.Timer timer) {
-            if (!(timer.hold() instanceof ManagedState.SetAside)
-                    && noted(timer.command(), whyNot(timer, machine, codec))) {
+            if (notedTimer(timer, machine, codec)) {
                 timerRows.add(row);
             }
         } else if (content instanceof ManagedState.Effect effect) {
@@ -159,6 +164,13 @@ public final class UnreadableValues {
         }
     }
 
+    /** The timers of a kind that the release drops are deleted with it. */
+    private boolean notedTimer(ManagedState.Timer timer, StateMachine<?> machine, Codec codec) {
+        TimerKey key = dropping.isEmpty() ? null : TimerKey.of(timer.key());
+        return (key == null || !dropping.contains("/" + key.kind()))
+                && noted(timer.command(), whyNot(timer, machine, codec));
+    }
+
     private boolean notedReply(ManagedState.Key key, Codec codec) {
         Encoded reply = valueOf(key.reply());
         return reply != null && noted(reply, whyNot(reply, codec));
@@ -167,7 +179,7 @@ public final class UnreadableValues {
     private UnreadableValues search(
             ManagedState state, StateMachine<?> machine, Codec codec, BooleanSupplier cancelled) {
         for (ManagedState.Timer timer : state.timers()) {
-            if (!cancelled.getAsBoolean() && noted(timer.command(), whyNot(timer, machine, codec))) {
+            if (!cancelled.getAsBoolean() && notedTimer(timer, machine, codec)) {
                 timers.add(timer);
             }
         }
@@ -232,6 +244,11 @@ public final class UnreadableValues {
         }
     }
 
+    /** Whether the check has met an unreadable value, even if that has left its row since. */
+    public boolean hasFoundAny() {
+        return !example.isEmpty();
+    }
+
     /** The index of the state that was checked. */
     long index() {
         return index;
@@ -249,9 +266,8 @@ public final class UnreadableValues {
             List.of(timers, effects, keys).forEach(List::clear);
         }
         // What was listed before the values became rows counts until they have been checked again.
-        int scheduled = tables.timers.count() - tables.timers.setAsideCount();
         return new Counts(
-                Math.min(scheduled, timers.size() + timerRows.countIn(table)),
+                Math.min(tables.timers.count(), timers.size() + timerRows.countIn(table)),
                 Math.min(tables.effects.count(), effects.size() + effectRows.countIn(table)),
                 Math.min(tables.keys.count(), keys.size() + keyRows.countIn(table)),
                 retained,
@@ -269,11 +285,7 @@ public final class UnreadableValues {
             tables.effects.copy().forEach(effect -> pending.add(effect.id()));
             effects.removeIf(effect -> !pending.contains(effect.id()));
         }
-        long scheduled = timers.stream()
-                .map(timer -> tables.timers.get(timer.key()))
-                .filter(timer -> timer != null && !(timer.hold() instanceof ManagedState.SetAside))
-                .count();
-        return new Counts((int) scheduled, effects.size(), keys.size(), retainedEvents, example);
+        return new Counts(timers.size(), effects.size(), keys.size(), retainedEvents, example);
     }
 
     @Override

@@ -90,6 +90,9 @@ final class Upgrades {
                     ? new Attempt(new SchemaChange(Step.UPGRADE, ""), null)
                     : fold(next, command, releases);
         } catch (FoldFailed failure) {
+            if (failure.unreadableEntity() != null) {
+                port.failedToRead(failure.unreadableEntity());
+            }
             String why = "The upgrade to machine version " + to + " has failed: "
                     + Printable.of(
                             FoldFailed.describe(Objects.requireNonNullElse(failure.getCause(), failure)),

@@ -28,8 +28,7 @@ record VoterForms(Voter voter) {
 
     /** Whether the group may adopt a form of the leader. */
     boolean reads(TypeFingerprint form) {
-        return !form.type().equals(TypeHistory.RELEASE)
-                && (!voter.lacks().contains(form.text()) || succeeds(form.text()))
+        return (!voter.lacks().contains(form.text()) || succeeds(form.text()))
                 && (!hasPartOf(form, voter.lacks()) || keeps(form));
     }
 

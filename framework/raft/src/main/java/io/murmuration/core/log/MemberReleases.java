@@ -1,0 +1,186 @@
+package io.murmuration.core.log;
+
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Quorum;
+import io.murmuration.core.model.ReleaseFit;
+import io.murmuration.core.model.VoterTypes;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Decides which members a leader must write for, from what they have announced. A voter that serves is protected, and
+ * one that cannot counts as stopped. That is so if it applies nothing, or if it cannot read the data and lacks the
+ * adopted release. Such a voter loses its protection only to a leader with the adopted release, or to a quorum, so one
+ * new node never writes what the others cannot read.
+ *
+ * <p>A leader gives way only to a voter that by these same rules would not give way to it, so the leadership comes to
+ * rest. They affect no more than who leads and what it refuses: replicas store results without decoding them, so a late
+ * or lost announcement cannot make them diverge. It lasts for one term. Not thread-safe.
+ */
+final class MemberReleases {
+    private final LogState state;
+    private final Replication replication;
+    private final PeerTypeSupport types;
+    private final long electedAt;
+    private final String own;
+    private final Map<Peer, Release> releases = new TreeMap<>();
+    private List<Peer> stalled = List.of();
+
+    private record Release(String id, String yieldsTo, Set<String> names, ReleaseFit fit) {}
+
+    MemberReleases(LogState state, Replication replication, PeerTypeSupport types, long now) {
+        this.state = state;
+        this.replication = replication;
+        this.types = types;
+        this.electedAt = now;
+        this.own = CapabilityAnnouncement.of(state.settings()).release();
+    }
+
+    /** Returns whether the announcement differs from the member's previous one. */
+    boolean announced(Peer from, CapabilityAnnouncement announcement) {
+        Release next = new Release(
+                announcement.release(), announcement.yieldsTo(), Set.copyOf(announcement.names()), announcement.fit());
+        return !next.equals(releases.put(from, next));
+    }
+
+    /** Election reports the voters that answer heartbeats, but do not apply the log. */
+    void stalled(List<Peer> voters) {
+        stalled = voters;
+    }
+
+    boolean hasAnnounced(Peer member) {
+        return releases.containsKey(member);
+    }
+
+    String releaseOf(Peer announced) {
+        return Objects.requireNonNull(releases.get(announced)).id();
+    }
+
+    boolean lacksTypes(Peer member) {
+        return !types.lackedBy(member).isEmpty();
+    }
+
+    /** Whether a member has given way to this node's release. */
+    boolean yields(Peer member) {
+        Release release = releases.get(member);
+        return release != null && release.yieldsTo().equals(own);
+    }
+
+    private ReleaseFit fitOf(Peer member) {
+        Release release = releases.get(member);
+        return isSelf(member) ? state.fit() : release == null ? ReleaseFit.UNKNOWN : release.fit();
+    }
+
+    private boolean isSelf(Peer member) {
+        return member.equals(state.self());
+    }
+
+    List<Peer> otherVoters() {
+        return state.members()
+                .everyone()
+                .filter(peer -> state.members().votes(peer) && !isSelf(peer))
+                .toList();
+    }
+
+    /** Whether this node and these voters all serve, with the same release. On the hot path. */
+    boolean allAgree(List<Peer> voters, long now) {
+        for (Peer peer : voters) {
+            Release release = releases.get(peer);
+            if (!isSelf(peer)
+                    && (release == null
+                            || !release.id().equals(own)
+                            || release.fit().unreadable()
+                            || !replication.answers(peer, now))) {
+                return false;
+            }
+        }
+        return stalled.isEmpty() && !state.fit().unreadable();
+    }
+
+    /** The test for the voters whose types limit what this leader writes. */
+    Predicate<Peer> protectedAt(long now) {
+        boolean adopted = state.fit().isAdopted();
+        boolean young = now - electedAt
+                < LearnerCatchUp.READY_TIMEOUTS * state.settings().timeoutNanos();
+        Predicate<Peer> answers = peer -> isSelf(peer) || replication.answers(peer, now);
+        // Without a responsive quorum, an entry can commit only when a silent voter returns.
+        Predicate<Peer> runs = young || !Quorum.reached(state.members(), answers) ? any -> true : answers;
+        Predicate<Peer> serves = runs.and(peer -> !stalled.contains(peer)
+                && !(fitOf(peer).isUnadopted() && fitOf(peer).unreadable()));
+        // Each release writes something that the other lacks, so no transfer helps.
+        Predicate<Peer> conflicts = peer -> fitOf(peer).isUnadopted() && yields(peer) && lacksTypes(peer);
+        Predicate<Peer> agrees = serves.and(conflicts.negate());
+        return Quorum.reached(state.members(), agrees.or(this::isSelf)) ? agrees : adopted ? serves : runs;
+    }
+
+    /** Whether commands must be ones that a member can decode. The adopted release's are not held back for another. */
+    boolean limitsCommands(Peer member, long now) {
+        return replication.answers(member, now)
+                && !(state.fit().isAdopted() && fitOf(member).isUnadopted())
+                && (!state.members().votes(member) || protectedAt(now).test(member));
+    }
+
+    /** The voters that would keep the leadership if this node gave way for a value that it cannot read. */
+    List<Peer> readers() {
+        Predicate<Peer> reads = peer ->
+                hasAnnounced(peer) && !stalled.contains(peer) && !fitOf(peer).unreadable();
+        return otherVoters().stream()
+                .filter(reads)
+                .filter(peer -> !yields(peer)
+                        || (state.fit().isUnadopted()
+                                && (!fitOf(peer).isUnadopted() || Quorum.reached(state.members(), reads))))
+                .toList();
+    }
+
+    /** The members that would give the leadership away for their release. This node is one if it should do so now. */
+    List<Peer> unfitToLead() {
+        List<Peer> readers = state.fit().unreadable() ? readers() : List.of();
+        return state.members()
+                .everyone()
+                .filter(peer -> readers.isEmpty() ? yields(peer) || readsLess(peer) : !readers.contains(peer))
+                .toList();
+    }
+
+    /** Whether a member has failed to read something, and this node has not. */
+    boolean readsLess(Peer member) {
+        return fitOf(member).unreadable() && !state.fit().unreadable();
+    }
+
+    /** What a dry run needs to know. {@code running} are the other voters that are protected. */
+    VoterTypes describe(List<Peer> running, boolean mayDefer, long now) {
+        List<Peer> others = otherVoters();
+        return new VoterTypes(
+                running.stream()
+                        .filter(this::lacksTypes)
+                        .map(peer -> describe(peer, running))
+                        .toList(),
+                others.stream().filter(peer -> !running.contains(peer)).toList(),
+                !releases.keySet().containsAll(running),
+                mayDefer,
+                running.stream()
+                        .allMatch(peer -> hasAnnounced(peer) && releaseOf(peer).equals(own)),
+                readers().stream()
+                        .filter(peer -> running.contains(peer) || replication.answers(peer, now))
+                        .map(Peer::node)
+                        .toList(),
+                others.stream().anyMatch(peer -> !fitOf(peer).unreadable()));
+    }
+
+    private VoterTypes.Voter describe(Peer voter, List<Peer> running) {
+        Release release = Objects.requireNonNull(releases.get(voter));
+        boolean returns = yields(voter)
+                ? !(state.fit().isUnadopted() && Quorum.reached(state.members(), runs(release.id(), running)))
+                : running.stream().anyMatch(runs(release.yieldsTo(), running));
+        boolean unable = stalled.contains(voter) || (release.fit().isUnadopted() && readsLess(voter));
+        return new VoterTypes.Voter(voter.node(), types.lackedBy(voter), release.names(), returns || unable);
+    }
+
+    private Predicate<Peer> runs(String release, List<Peer> running) {
+        return peer ->
+                running.contains(peer) && hasAnnounced(peer) && releaseOf(peer).equals(release);
+    }
+}

@@ -1,0 +1,31 @@
+package io.murmuration.core.model;
+
+/**
+ * How a member's release fits the data of a group that logs results. Its Machine reports that to its Log, which
+ * announces it to the leader.
+ *
+ * @param unreadable whether the release has failed to read a value that may still be stored
+ */
+public record ReleaseFit(Adoption adoption, boolean unreadable) {
+
+    /** That of a plain state, of a Machine that has yet to report, and of a member before 0.6.0. */
+    public static final ReleaseFit UNKNOWN = new ReleaseFit(Adoption.UNKNOWN, false);
+
+    /** Whether it is the last release that all running voters have had. */
+    public enum Adoption {
+        ADOPTED,
+        /** It is being rolled out, or has been replaced. */
+        NOT_ADOPTED,
+        UNKNOWN
+    }
+
+    /** {@return whether it is known to be the adopted release} */
+    public boolean isAdopted() {
+        return adoption == Adoption.ADOPTED;
+    }
+
+    /** {@return whether it is known not to be the adopted release} */
+    public boolean isUnadopted() {
+        return adoption == Adoption.NOT_ADOPTED;
+    }
+}

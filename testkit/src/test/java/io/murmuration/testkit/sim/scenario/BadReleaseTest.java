@@ -1,0 +1,304 @@
+package io.murmuration.testkit.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.NotAppliedException;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.ReleaseFit;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.EntityBuilder;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.sim.node.ActorKind;
+import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.node.TableProfile;
+import io.murmuration.testkit.sim.scenario.MixedReleases.Release;
+import io.murmuration.testkit.sim.scenario.MixedReleases.Typed;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A member whose release cannot use the data costs no more than a stopped one. */
+final class BadReleaseTest {
+    private static final String BASE = "Base";
+    private static final Release GOOD = release("Count", "Tick");
+
+    private MixedReleases group;
+    private SimNode first;
+    private SimNode second;
+    private SimNode third;
+
+    record Count(int value, String type) implements Typed, TableProfile.FewEntities {}
+
+    sealed interface ToCount {
+        String key();
+    }
+
+    record Add(String key) implements ToCount, Command<Integer> {}
+
+    record AddLater(String key, int seconds) implements ToCount, Command<Void> {}
+
+    record Tick(String key, String type) implements ToCount, Typed, Command<Void> {}
+
+    record AddToTotal(String type) implements Typed, Command<Void> {}
+
+    private static EntityBuilder<Count> counts(String entity, String timer) {
+        return Entities.startingFrom(new Count(0, BASE), ToCount.class, ToCount::key)
+                .on(
+                        AddLater.class,
+                        (count, later, meta) -> Applied.of(count)
+                                .schedule("tick", Duration.ofSeconds(later.seconds()), new Tick(later.key(), timer)))
+                .on(Tick.class, (count, tick, meta) -> Applied.of(new Count(count.value() + 1, entity)));
+    }
+
+    /** A release that writes these types for its entities and timers, and also reads the others. */
+    private static Release release(String entity, String timer, String... others) {
+        StateMachine<?> machine = counts(entity, timer)
+                .on(
+                        Add.class,
+                        (count, add, meta) -> Applied.of(new Count(count.value() + 1, entity), count.value() + 1))
+                .build();
+        Set<String> types = new HashSet<>(List.of(BASE, entity, timer));
+        types.addAll(List.of(others));
+        return new Release(machine, types, "Count~1", "");
+    }
+
+    private void begin(Release adopted, Release... others) {
+        group = new MixedReleases(
+                Stream.concat(Stream.of(adopted), Stream.of(others)).toArray(Release[]::new));
+        group.strict = true;
+        first = group.node("n1");
+        second = group.node("n2");
+        third = group.node("n3");
+        deploy(adopted, first, second, third);
+        assertThat(group.ask(second, new AddLater("unused", 86_400)).failure).isNull();
+    }
+
+    private void deploy(Release release, SimNode... nodes) {
+        Stream.of(nodes).forEach(node -> group.start(node, release));
+        group.pass(4_000);
+    }
+
+    private void add(String key) {
+        long before = group.now();
+        assertThat(group.ask(second, new Add(key)).failure).isNull();
+        assertThat(group.now() - before).isLessThan(2 * MixedReleases.T.toNanos());
+    }
+
+    private Object countOf(String key) {
+        group.pass(200);
+        return ((Entities<?>) second.machine().state()).find(key).orElse(null);
+    }
+
+    private void assertLeadershipRests() {
+        long terms = group.checker().leaders();
+        for (int second = 0; second < 20; second++) {
+            add("rest");
+            group.pass(1_000);
+        }
+        assertThat(group.checker().leaders()).isEqualTo(terms);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCanaryThatCannotReadTheEntitiesHoldsUpNone(boolean anotherIsDown) {
+        Release renamed = release("Renamed", "Tick");
+        begin(GOOD, renamed);
+        add("old");
+        group.preferred = first;
+        deploy(renamed, first);
+        if (anotherIsDown) {
+            third.host().crash(0);
+            group.pass(4_000);
+        }
+
+        add("old");
+        add("new");
+        add("new");
+
+        assertThat(countOf("old")).isEqualTo(new Count(2, "Count"));
+        assertThat(countOf("new")).isEqualTo(new Count(2, "Count"));
+        assertThat(group.transferTo(first).failure).hasMessageContaining("cannot read some of the group's data");
+        assertLeadershipRests();
+    }
+
+    @Test
+    void aCanaryThatConflictsBeforeAnythingIsStoredLosesToTheMajority() {
+        List.of("n1", "n2").forEach(this::conflictUnder);
+    }
+
+    private void conflictUnder(String leader) {
+        Release renamed = release("Renamed", "Tick");
+        begin(GOOD, renamed);
+        deploy(renamed, first);
+        assertThat(group.transferTo(group.node(leader)).failure).isNull();
+
+        add("new");
+
+        assertThat(countOf("new")).isEqualTo(new Count(1, "Count"));
+        assertLeadershipRests();
+    }
+
+    @Test
+    void aStaleNodeAfterARolloutHoldsUpNothing() {
+        Release next = release("Wider", "Tick", "Count");
+        begin(next, GOOD);
+        add("a");
+        deploy(GOOD, first);
+
+        add("a");
+        add("b");
+        add("b");
+
+        assertThat(countOf("b")).isEqualTo(new Count(2, "Wider"));
+        assertLeadershipRests();
+    }
+
+    @Test
+    void aVoterThatAppliesNothingIsNotProtected() {
+        Release next = release("Wider", "Tick", "Count");
+        begin(GOOD, next);
+        deploy(next, first, second);
+        assertThat(group.transferTo(first).failure).isNull();
+        group.hang(third, ActorKind.MACHINE);
+        group.pass(6_000);
+
+        add("a");
+
+        assertThat(countOf("a")).isEqualTo(new Count(1, "Wider"));
+    }
+
+    @Test
+    void oneNewNodeWritesNothingThatAStalledMajorityCannotRead() {
+        Release next = release("Wider", "Tick", "Count");
+        begin(GOOD, next);
+        deploy(next, first);
+        assertThat(group.transferTo(first).failure).isNull();
+        group.hang(second, ActorKind.MACHINE);
+        group.hang(third, ActorKind.MACHINE);
+        group.pass(6_000);
+
+        assertThat(group.ask(first, new Add("a")).failure).isInstanceOf(NotAppliedException.Overloaded.class);
+    }
+
+    @Test
+    void aLeaderGivesWayOnceItsScanFindsAnUnreadableValue() {
+        begin(GOOD);
+        assertThat(group.transferTo(first).failure).isNull();
+
+        var fit = new ReleaseFit(ReleaseFit.Adoption.ADOPTED, true);
+        first.post(ActorKind.MACHINE, ActorKind.LOG, new LogMessage.ReleaseIs(fit));
+        group.pass(2_000);
+
+        assertThat(group.leader()).isNotEqualTo(first);
+    }
+
+    @Test
+    void aTimerThatTheLeaderCannotReadIsParkedUntilAVoterCanFireIt() {
+        Release renamed = release("Count", "Renamed");
+        begin(GOOD, renamed);
+        assertThat(group.ask(second, new AddLater("a", 8)).failure).isNull();
+        third.host().crash(0);
+        deploy(renamed, first, second);
+        group.pass(8_000);
+        assertThat(first.managed().timers()).anyMatch(timer -> timer.hold() instanceof ManagedState.Parked);
+
+        deploy(GOOD, third);
+        group.pass(10_000);
+
+        assertThat(countOf("a")).isEqualTo(new Count(1, "Count"));
+    }
+
+    @Test
+    void anEntityThatNoVoterReadsFailsForGoodAndMovesNoLeadership() {
+        Release renamed = release("Renamed", "Tick");
+        begin(GOOD, renamed);
+        add("old");
+        deploy(renamed, first, second, third);
+
+        assertThat(group.ask(second, new Add("old")).failure).isInstanceOf(NotAppliedException.FoldThrew.class);
+        assertLeadershipRests();
+    }
+
+    @Test
+    void aFoldThatCallsANewKindIsLeftToAnOldVoter() {
+        StateMachine<?> calling = counts("Count", "Tick")
+                .calling(AddToTotal.class)
+                .onRows(Add.class, (count, rows, add, meta) -> {
+                    rows.call(new AddToTotal("Total"));
+                    return Applied.of(new Count(count.value() + 1, "Count"), count.value() + 1);
+                })
+                .kind(
+                        "totals",
+                        Entities.startingFrom(0, AddToTotal.class, total -> "total")
+                                .on(AddToTotal.class, (sum, total, meta) -> Applied.of(sum + 1)))
+                .build();
+        Release next = new Release(calling, Set.of(BASE, "Count", "Tick", "Total"), "Count~1", "");
+        begin(GOOD, next);
+        deploy(next, first);
+        assertThat(group.transferTo(first).failure).isNull();
+
+        add("a");
+        assertThat(group.leader()).isNotEqualTo(first);
+
+        deploy(next, second, third);
+        add("a");
+        assertThat(countOf("a")).isEqualTo(new Count(2, "Count"));
+    }
+
+    static LongStream seeds() {
+        long from = Long.getLong("seeds.from", 1);
+        return LongStream.range(from, from + Long.getLong("seeds", 8));
+    }
+
+    /** One node runs random releases and asks to lead, while the others restart. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void theMajorityServesWhateverOneNodeRuns(long seed) {
+        Random random = new Random(seed);
+        List<Release> releases = List.of(
+                GOOD,
+                release("Renamed", "Tick"),
+                release("Count", "Renamed"),
+                release("Renamed", "Other"),
+                release("Wider", "Tick", "Count"),
+                release("Wider", "Renamed", "Count"));
+        begin(GOOD, releases.subList(1, releases.size()).toArray(Release[]::new));
+        Map<String, Integer> model = new HashMap<>();
+        for (int step = 0; step < 60; step++) {
+            String key = "k" + random.nextInt(2 + step / 10);
+            switch (random.nextInt(10)) {
+                case 0, 1 -> {
+                    group.preferred = random.nextBoolean() ? first : null;
+                    group.start(first, releases.get(random.nextInt(releases.size())));
+                }
+                case 2 -> group.transferTo(group.nodes().get(random.nextInt(3)));
+                case 3 -> deploy(GOOD, third);
+                case 4 -> {
+                    assertThat(group.ask(second, new AddLater("t" + step, 1 + random.nextInt(4))).failure)
+                            .isNull();
+                    model.put("t" + step, 1);
+                }
+                default -> {
+                    assertThat(group.ask(second, new Add(key)).failure).isNull();
+                    model.merge(key, 1, Integer::sum);
+                }
+            }
+            group.pass(random.nextInt(random.nextBoolean() ? 20 : 1_000));
+        }
+        group.pass(10_000);
+        model.forEach((key, value) -> assertThat(countOf(key)).as(key).isEqualTo(new Count(value, "Count")));
+    }
+}
