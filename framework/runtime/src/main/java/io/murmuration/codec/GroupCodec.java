@@ -15,6 +15,7 @@ import io.murmuration.codec.cbor.CborTags;
 import io.murmuration.codec.cbor.Difference;
 import io.murmuration.codec.cbor.EscapingGenerator;
 import io.murmuration.codec.cbor.HashedParts;
+import io.murmuration.codec.cbor.Manifest;
 import io.murmuration.codec.cbor.Mutability;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.cbor.ValueHasher;
@@ -44,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -94,6 +96,7 @@ public class GroupCodec implements Codec {
     private final long actionShape;
     private final TypeParts typeParts;
     private final TypeShapes typeShapes;
+    private final RetiredReplies retired;
     private final List<String> droppable;
     private final StateTypes stateTypes;
     private final HashedParts parts;
@@ -125,6 +128,7 @@ public class GroupCodec implements Codec {
         replyShape = new ReplyShape(cbor, types).hash();
         actionShape = new ReplyShape(cbor, types, types.actions()).hash() ^ fingerprints.actionShape();
         typeShapes = new TypeShapes(cbor, types, walked.classes());
+        retired = new RetiredReplies(cbor, types, typeShapes.described());
         typeParts = new TypeParts(cbor, walked.classes(), types, typeShapes);
         droppable = serialization.system().settings().config().getStringList(TypeHistory.OVERRIDE);
         parts = new HashedParts(cbor.mapper(), cbor.aliases());
@@ -151,6 +155,7 @@ public class GroupCodec implements Codec {
         actionShape = other.actionShape;
         typeParts = other.typeParts;
         typeShapes = other.typeShapes;
+        retired = other.retired;
         droppable = other.droppable;
         stateTypes = other.stateTypes;
         parts = other.parts;
@@ -432,6 +437,15 @@ public class GroupCodec implements Codec {
     public Set<String> types() {
         return Stream.concat(manifests.announced().stream(), typeParts.ofResults())
                 .collect(Collectors.toUnmodifiableSet());
+    }
+
+    @Override
+    public Predicate<Encoded> retiredReplies(Predicate<String> earlier) {
+        boolean retyped = retired.anyCommandHasNewReply(earlier);
+        Set<String> own = manifests.announced();
+        return reply -> !retyped
+                && reply.serializer() == CborSerializer.IDENTIFIER
+                && !own.contains(Manifest.parse(typeOf(reply.manifest())).type());
     }
 
     @Override

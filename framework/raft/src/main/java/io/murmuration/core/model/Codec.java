@@ -4,6 +4,7 @@ import io.murmuration.core.model.hash.Digest;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes an application's commands, replies and states. Thread-safe. */
@@ -326,6 +327,18 @@ public interface Codec {
      */
     default long contents(Encoded command) {
         return 0;
+    }
+
+    /**
+     * Returns a test for the replies that only a command which this release has retired can have had. No retry receives
+     * them, so they need not be readable.
+     *
+     * @param earlier whether an earlier release had a class, by its stored name
+     * @return a thread-safe test
+     * @since 0.6.0
+     */
+    default Predicate<Encoded> retiredReplies(Predicate<String> earlier) {
+        return reply -> false;
     }
 
     /**

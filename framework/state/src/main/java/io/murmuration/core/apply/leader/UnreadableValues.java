@@ -21,6 +21,7 @@ import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TimerKey;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,7 @@ public final class UnreadableValues {
     private @Nullable ValueRows rows;
     private @Nullable EventScan events;
     private Set<String> dropping = Set.of();
+    private Predicate<Encoded> retired = reply -> false;
     private String example = "";
 
     /**
@@ -107,6 +110,10 @@ public final class UnreadableValues {
         ReplicaSchema schema = core.appliedState().schema();
         found.dropping = schema == null ? Set.of() : Set.copyOf(schema.kinds().dropping());
         Blueprint<?> blueprint = core.blueprint();
+        StoredSchema stored = schema == null || tables.keys.count() == 0
+                ? null
+                : StoredSchema.read(Objects.requireNonNull(core.appliedState().table()));
+        found.retired = retiredReplies(stored, blueprint.codec());
         RowCounters counters = state.rows();
         if (counters == null) {
             return () -> found.search(state, blueprint.machine(), blueprint.codec(), cancelled);
@@ -117,6 +124,15 @@ public final class UnreadableValues {
             first.accept(cancelled);
             return found;
         };
+    }
+
+    /** Tests for the kept replies that no retry can receive, because this release has retired their command. */
+    public static Predicate<Encoded> retiredReplies(@Nullable StoredSchema stored, Codec codec) {
+        Set<String> earlier = new HashSet<>();
+        if (stored != null) {
+            stored.history().adopted().values().forEach(form -> earlier.add(form.name()));
+        }
+        return earlier.isEmpty() ? reply -> false : codec.retiredReplies(earlier::contains);
     }
 
     /** Whether all rows and events have been checked too. */
@@ -173,7 +189,7 @@ public final class UnreadableValues {
 
     private boolean notedReply(ManagedState.Key key, Codec codec) {
         Encoded reply = valueOf(key.reply());
-        return reply != null && noted(reply, whyNot(reply, codec));
+        return reply != null && !retired.test(reply) && noted(reply, whyNot(reply, codec));
     }
 
     private UnreadableValues search(
