@@ -3,6 +3,7 @@ package io.murmuration.http;
 import io.murmuration.NotAppliedException;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.Partitions;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,8 @@ record Scope(BiPredicate<String, String> rule, @Nullable StateMachine<?> machine
     boolean allows(String caller, String partition) {
         try {
             return rule.test(caller, partition);
-        } catch (Exception | StackOverflowError | LinkageError | AssertionError thrown) {
+        } catch (Throwable any) {
+            Throwable thrown = ApplicationErrors.caught(any);
             // Unwrapped, it could pass for a timeout, or for a rejection whose text the caller gets.
             throw new IllegalStateException("The rule of HttpApi.scoping threw. It must return true or false.", thrown);
         }

@@ -17,6 +17,7 @@ import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.json.BadValue;
 import io.murmuration.codec.json.TimeInput;
 import io.murmuration.core.apply.feed.FeedOffset;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.ClientDetails;
 import io.murmuration.machine.internal.FairShare;
 import io.murmuration.machine.internal.FromCaller;
@@ -52,6 +53,7 @@ final class HttpArchitectureTest {
                                 BadValue.class,
                                 ValueJson.class,
                                 ClientDetails.class,
+                                ApplicationErrors.class,
                                 FairShare.class,
                                 FromCaller.class,
                                 Partitions.class,

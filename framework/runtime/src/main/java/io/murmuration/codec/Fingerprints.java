@@ -9,6 +9,7 @@ import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.cbor.ValueHasher;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.hash.Digest;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.spi.Relayed;
 import java.io.IOException;
@@ -121,7 +122,8 @@ final class Fingerprints {
     private byte @Nullable [] contents(Object value, Traits known) {
         try {
             return ValueHasher.hashAsEquals(known.name(), value, known.type(), parts);
-        } catch (IllegalArgumentException | StackOverflowError unreadable) {
+        } catch (Throwable unreadable) {
+            ApplicationErrors.rethrowIfFatal(unreadable);
             return null;
         }
     }

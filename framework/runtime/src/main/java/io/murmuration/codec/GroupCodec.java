@@ -30,6 +30,7 @@ import io.murmuration.core.model.hash.Digest;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.machine.spi.EntityState;
@@ -596,7 +597,8 @@ public class GroupCodec implements Codec {
                     : decodeBound(encoded);
         } catch (CodecException e) {
             throw e;
-        } catch (Exception | StackOverflowError | AssertionError | LinkageError e) {
+        } catch (Throwable any) {
+            Throwable e = ApplicationErrors.caught(any);
             throw undecodable(encoded.serializer(), encoded.manifest(), e);
         }
     }
@@ -609,8 +611,10 @@ public class GroupCodec implements Codec {
                     : Codec.super.decodeState(encoded);
         } catch (CodecException e) {
             throw e;
-        } catch (Exception | StackOverflowError | AssertionError | LinkageError e) {
-            throw undecodable(encoded.serializer(), encoded.manifest(), e);
+        } catch (OutOfMemoryError full) {
+            throw full; // A whole state that does not fit says nothing about its release.
+        } catch (Throwable thrown) {
+            throw undecodable(encoded.serializer(), encoded.manifest(), ApplicationErrors.caught(thrown));
         }
     }
 
@@ -687,7 +691,8 @@ public class GroupCodec implements Codec {
         try {
             // Only a custom serializer knows which fields of its classes count.
             return command.serializer() == CborSerializer.IDENTIFIER ? fingerprints.ofContents(decode(command)) : 0;
-        } catch (RuntimeException | StackOverflowError unreadable) {
+        } catch (Throwable unreadable) {
+            ApplicationErrors.rethrowIfFatal(unreadable);
             return 0;
         }
     }

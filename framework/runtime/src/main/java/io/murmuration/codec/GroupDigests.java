@@ -4,6 +4,7 @@ import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.cbor.ValueHasher;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.hash.ValueDigests;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.spi.Relayed;
 import java.util.List;
@@ -73,7 +74,8 @@ public final class GroupDigests implements ValueDigests {
     public long hash(Form form, @Nullable Object value) {
         try {
             return hash(hasher, (ValueForms.Form) form, value);
-        } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError unreadable) {
+        } catch (Throwable unreadable) {
+            ApplicationErrors.rethrowIfFatal(unreadable);
             hasher = ValueHasher.reusable(forms.parts, () -> false);
             return 0;
         }
@@ -83,7 +85,8 @@ public final class GroupDigests implements ValueDigests {
     public OptionalLong hashState(Form form, Object state, BooleanSupplier cancelled) {
         try {
             return OptionalLong.of(hash(ValueHasher.reusable(forms.parts, cancelled), (ValueForms.Form) form, state));
-        } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError cancelledOrUnreadable) {
+        } catch (Throwable cancelledOrUnreadable) {
+            ApplicationErrors.rethrowIfFatal(cancelledOrUnreadable);
             return OptionalLong.empty();
         }
     }

@@ -6,6 +6,7 @@ import io.murmuration.codec.cbor.Difference;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
+import io.murmuration.machine.internal.ApplicationErrors;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,9 +54,10 @@ interface ValueEncoder {
     static <T> T attempt(Object value, String failure, Step<T> step) {
         try {
             return step.run();
-        } catch (Codec.CodecException e) {
-            throw e;
-        } catch (Exception | StackOverflowError | AssertionError | LinkageError e) {
+        } catch (Codec.CodecException | OutOfMemoryError e) {
+            throw e; // A lack of memory says nothing about the value, so the caller decides what fails.
+        } catch (Throwable any) {
+            Throwable e = ApplicationErrors.caught(any);
             String hint = e instanceof MismatchedInputException input
                     ? TypeWalk.parameterNamesHint(input.getTargetType())
                     : "";

@@ -13,6 +13,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.machine.Keys;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.CellLayout;
 import io.murmuration.machine.internal.Cells;
@@ -167,7 +168,8 @@ public final class EntityDocuments {
                 own = kind != null
                         && kind.name().equals(query.kind())
                         && query.key().equals(kinds.apply(command));
-            } catch (Exception | StackOverflowError | AssertionError | LinkageError unreadable) {
+            } catch (Throwable unreadable) {
+                ApplicationErrors.rethrowIfFatal(unreadable);
                 unknown[0] = true;
             }
             return own ? addTimer(items, ManagedState.Timer.idOf(timer.key()), timer) : left[0]-- > 0;

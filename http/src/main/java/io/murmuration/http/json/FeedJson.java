@@ -5,8 +5,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.machine.internal.ApplicationErrors;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -70,7 +70,8 @@ public final class FeedJson {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator out = new Lenient(FACTORY.createGenerator(bytes))) {
             shape.write(value, out);
-        } catch (IOException | RuntimeException | StackOverflowError unwritable) {
+        } catch (Throwable any) {
+            Throwable unwritable = ApplicationErrors.caught(any);
             warn(value.getClass(), unwritable);
             return stored.apply(value);
         }

@@ -2,6 +2,7 @@ package io.murmuration.sharding.backup;
 
 import io.murmuration.codec.SampleCommand;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.spi.EntitySchema;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardSettings;
@@ -71,7 +72,8 @@ final class RoutingProbe {
             }
             boolean same = widest.shardOf((Command<?>) command) == widest.shardOf(entity);
             return new Trial(sample, entity.equals(key), same ? Verdict.ENTITY_KEY : Verdict.OTHER_KEY);
-        } catch (RuntimeException rejected) {
+        } catch (Throwable rejected) {
+            ApplicationErrors.rethrowIfFatal(rejected);
             return unknown;
         }
     }

@@ -3,6 +3,7 @@ package io.murmuration.sharding.page;
 import io.murmuration.NotAppliedException;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.PageSource;
 import io.murmuration.machine.internal.ValueCodec;
@@ -228,7 +229,8 @@ final class PageRead<R> {
             step.run();
         } catch (NotAppliedException failure) {
             result.completeExceptionally(failure);
-        } catch (Throwable thrown) {
+        } catch (Throwable any) {
+            Throwable thrown = ApplicationErrors.describable(any);
             result.completeExceptionally(service.failed(query, thrown));
         }
     }

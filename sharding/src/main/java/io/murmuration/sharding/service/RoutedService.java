@@ -13,6 +13,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.internal.FeedAccess;
 import io.murmuration.machine.internal.FromCaller;
@@ -160,7 +161,8 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
                 return pages.takes(query) ? pages.onlyShardOf(query) : definition.shardOf(query);
             }
             return definition.shardOf((Command<?>) request);
-        } catch (RuntimeException noKey) {
+        } catch (Throwable noKey) {
+            ApplicationErrors.rethrowIfFatal(noKey);
             return ALL_SHARDS; // The call itself reports the cause.
         }
     }
@@ -225,7 +227,8 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
         int shard;
         try {
             shard = definition.shardOf(command);
-        } catch (RuntimeException noKey) {
+        } catch (Throwable any) {
+            Throwable noKey = ApplicationErrors.caught(any);
             return unroutable(command, noKey);
         }
         try {
@@ -265,7 +268,8 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
         int shard;
         try {
             shard = definition.shardOf(query);
-        } catch (RuntimeException noKey) {
+        } catch (Throwable any) {
+            Throwable noKey = ApplicationErrors.caught(any);
             return unroutable(query, noKey);
         }
         return node.explained(slots.get(shard).query(query, timeout));
@@ -308,7 +312,8 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
         int shard;
         try {
             shard = definition.shardOf(query);
-        } catch (RuntimeException noKey) {
+        } catch (Throwable any) {
+            Throwable noKey = ApplicationErrors.caught(any);
             return RoutedService.<T>unroutable(query, noKey).toCompletableFuture();
         }
         return slots.get(shard).await(timeout, wait);
@@ -457,7 +462,7 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
         }
     }
 
-    private static <R> CompletionStage<R> unroutable(Object request, RuntimeException cause) {
+    private static <R> CompletionStage<R> unroutable(Object request, Throwable cause) {
         NotAppliedException failure = new NotAppliedException.Unsupported("A "
                 + request.getClass().getSimpleName() + " cannot be routed: "
                 + Objects.requireNonNullElse(cause.getMessage(), cause.toString()));

@@ -161,11 +161,8 @@ public final class IndexSpec<T, V> implements Index<T, V> {
         Object value;
         try {
             value = type.isInstance(row) ? function.apply(type.cast(row)) : null;
-        } catch (Exception | AssertionError | StackOverflowError | LinkageError thrown) {
-            // A later release may correct the function, so this must not decide a result.
-            throw Refusals.of(
-                    "The function of the index " + id + " threw for " + CellKeys.describe(cell) + ": " + thrown,
-                    thrown);
+        } catch (Throwable thrown) {
+            throw threw(cell, thrown);
         }
         try {
             byte[] key = SortKeys.of(value);
@@ -177,7 +174,16 @@ public final class IndexSpec<T, V> implements Index<T, V> {
         } catch (IllegalArgumentException thrown) {
             throw Refusals.ofInput(
                     "The index " + id + " cannot take " + CellKeys.describe(cell) + ". " + thrown.getMessage(), thrown);
+        } catch (Throwable thrown) {
+            throw threw(cell, thrown); // Such as an accessor of the value.
         }
+    }
+
+    /** A later release may correct the function, so this must not decide a result. */
+    private RuntimeException threw(byte[] cell, Throwable any) {
+        Throwable thrown = ApplicationErrors.caught(any);
+        return Refusals.of(
+                "The function of the index " + id + " threw for " + CellKeys.describe(cell) + ": " + thrown, thrown);
     }
 
     /** A row that is older than its index may be refused by it. It has no entry, and must remain replaceable. */

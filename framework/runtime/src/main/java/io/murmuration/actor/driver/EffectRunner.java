@@ -16,6 +16,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.FromEntry;
 import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.RequestOrAnswer;
@@ -267,8 +268,10 @@ public final class EffectRunner {
                                 attempt, refused.error(), new ResultRefused(refused.error(), refused.cause()))
                         : result;
             }
-            Throwable cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            Throwable cause = ApplicationErrors.describable(
+                    failure instanceof CompletionException && failure.getCause() != null
+                            ? failure.getCause()
+                            : failure);
             String error = cause instanceof NotAttempted ? String.valueOf(cause.getMessage()) : cause.toString();
             Function<String, @Nullable Command<?>> giveUp = call.giveUp;
             return giveUp == null
@@ -278,7 +281,8 @@ public final class EffectRunner {
                             Objects.requireNonNull(
                                     giveUp.apply(Printable.of(error, ERROR_CHARS_MAX)),
                                     "The attempt limit returned null instead of a command."));
-        } catch (Throwable thrown) {
+        } catch (Throwable any) {
+            Throwable thrown = ApplicationErrors.describable(any);
             return new MachineMessage.NotDelivered(attempt, "its result cannot be logged: " + thrown, thrown);
         }
     }

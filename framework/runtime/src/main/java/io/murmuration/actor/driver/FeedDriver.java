@@ -20,6 +20,7 @@ import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.internal.ApplicationErrors;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -191,7 +192,8 @@ final class FeedDriver implements FeedReader {
                 } else {
                     encoded(() -> mutable = true);
                 }
-            } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
+            } catch (Throwable any) {
+                Throwable thrown = ApplicationErrors.caught(any);
                 encoded(() -> held.failure = FoldFailed.describe(thrown));
             }
         });

@@ -38,6 +38,7 @@ import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.text.Remedy;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.IndexProgress;
 import java.util.List;
 import java.util.Objects;
@@ -471,7 +472,8 @@ public final class MachineDriver implements Port {
             } else {
                 disk.query(() -> reader.read(state, applied));
             }
-        } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
+        } catch (Throwable any) {
+            Throwable thrown = ApplicationErrors.caught(any);
             host.log().debug("[{} machine] a read failed index={}", replica.label(), applied, thrown);
         }
     }

@@ -7,6 +7,7 @@ import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.ResultTracker;
 import io.murmuration.core.model.StoreRecord.StateNoted;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.internal.ApplicationErrors;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +111,8 @@ final class StateHashSchedule {
     private @Nullable StateNoted hashIfImmutable(long index, Object state) {
         try {
             return core.blueprint().codec().isImmutable(state) ? results.hashState(index, state, stopped) : null;
-        } catch (RuntimeException | StackOverflowError unreadable) {
+        } catch (Throwable unreadable) {
+            ApplicationErrors.rethrowIfFatal(unreadable);
             return null;
         }
     }

@@ -11,6 +11,7 @@ import io.murmuration.core.apply.feed.FeedQuery.Presence;
 import io.murmuration.core.apply.feed.FeedQuery.Stage;
 import io.murmuration.core.apply.feed.StateScan;
 import io.murmuration.core.model.Blocks;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.spi.StateWrapper;
 import java.time.Duration;
@@ -196,7 +197,8 @@ public final class FeedCursor<E> {
                         row.key(),
                         Instant.ofEpochMilli(row.timeMillis()),
                         feed.type().cast(feed.codec().decode(row.value()))));
-            } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError thrown) {
+            } catch (Throwable any) {
+                Throwable thrown = ApplicationErrors.caught(any);
                 if (items.isEmpty()) {
                     throw unreadable("The event " + next, thrown);
                 }
@@ -283,7 +285,8 @@ public final class FeedCursor<E> {
                 value = Objects.requireNonNull(wrapper.content());
             }
             return new Feed.State<>(shard, names.get(0), names.get(1), names.get(2), names.get(3), value);
-        } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError thrown) {
+        } catch (Throwable any) {
+            Throwable thrown = ApplicationErrors.caught(any);
             throw unreadable(plain ? "The state" : "The entity " + CellKeys.describe(key), thrown);
         }
     }

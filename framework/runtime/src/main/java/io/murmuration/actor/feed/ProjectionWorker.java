@@ -9,6 +9,7 @@ import io.murmuration.core.apply.feed.ProjectionNotes;
 import io.murmuration.core.apply.feed.ProjectionNotes.Standing;
 import io.murmuration.core.apply.feed.ProjectionRecord;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.machine.internal.ApplicationErrors;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
@@ -475,7 +476,8 @@ final class ProjectionWorker<E> {
         try {
             T stored = blocking.call();
             return () -> then.accept(stored);
-        } catch (Throwable thrown) {
+        } catch (Throwable any) {
+            Throwable thrown = ApplicationErrors.describable(any);
             return () -> targetFailed(problem, thrown);
         }
     }

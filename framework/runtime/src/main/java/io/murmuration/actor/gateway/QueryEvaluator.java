@@ -10,6 +10,7 @@ import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.machine.spi.EntityRefused;
 import java.util.Objects;
@@ -74,7 +75,8 @@ public final class QueryEvaluator {
                     + " failed. " + disk.getMessage() + " Another member may be able to answer it.");
             failed.addSuppressed(disk);
             throw failed;
-        } catch (Exception | StackOverflowError | OutOfMemoryError | AssertionError | LinkageError thrown) {
+        } catch (Throwable any) {
+            Throwable thrown = ApplicationErrors.caught(any);
             long index = context.index();
             String name = RequestSubmitter.name(SealedTypes.classOf(query));
             LOG.debug("[{} machine] a query failed query={} index={}", group, name, index, thrown);

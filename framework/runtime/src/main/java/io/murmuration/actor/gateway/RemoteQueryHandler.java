@@ -18,6 +18,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.data.EntityQuery;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.ApplicationErrors;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
@@ -155,7 +156,8 @@ final class RemoteQueryHandler {
         ReadHandler handler;
         try {
             handler = handlerOf(query.query());
-        } catch (RuntimeException | StackOverflowError | OutOfMemoryError | LinkageError | AssertionError unknown) {
+        } catch (Throwable any) {
+            Throwable unknown = ApplicationErrors.caught(any);
             release(key);
             send(caller, 0, new Reply.Declined(node + " cannot answer the query: " + QueryEvaluator.describe(unknown)));
             return;
@@ -233,7 +235,8 @@ final class RemoteQueryHandler {
         Encoded encoded;
         try {
             encoded = codec.encodeReply(value, query);
-        } catch (RuntimeException | StackOverflowError | OutOfMemoryError | LinkageError | AssertionError unencodable) {
+        } catch (Throwable any) {
+            Throwable unencodable = ApplicationErrors.caught(any);
             return new Reply.Unencodable(
                     "The reply to the query cannot be encoded: " + QueryEvaluator.describe(unencodable));
         }

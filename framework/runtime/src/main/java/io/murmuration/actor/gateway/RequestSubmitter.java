@@ -27,6 +27,7 @@ import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.FromCaller;
 import io.murmuration.machine.internal.FromEntry;
 import io.murmuration.machine.internal.RefusalCause;
@@ -277,7 +278,8 @@ public final class RequestSubmitter {
                     new GatewayMessage.Query(query.get(), internal, call.askedAt(), call.deadline(), outcome))) {
                 throw overloaded();
             }
-        } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError failure) {
+        } catch (Throwable any) {
+            Throwable failure = ApplicationErrors.caught(any);
             CompletionDispatcher completions = new CompletionDispatcher(callerExecutor);
             completions.decided(outcome, caller -> caller.fail(failure));
             completions.tell();

@@ -8,6 +8,7 @@ import io.murmuration.core.client.Effect;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.Source;
+import io.murmuration.machine.internal.ApplicationErrors;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +113,8 @@ final class SpelledKeys {
             ended.complete(true);
             try {
                 replies.command(new Effect.Answer(0, found.index(), found.reply()), null, caller);
-            } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError undecodable) {
+            } catch (Throwable any) {
+                Throwable undecodable = ApplicationErrors.caught(any);
                 caller.fail(undecodable);
             }
         }

@@ -9,6 +9,7 @@ import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.wait.Answer;
 import io.murmuration.core.wait.QueryReader;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.ApplicationErrors;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the replies of queries into {@link Answer}s. It runs application code, so never on the Gateway's thread. */
@@ -38,7 +39,8 @@ final class Answers {
         try {
             Object reply = codec.decode(encoded);
             return value(reply, encoded, version != null ? version : AnswerVersion.of(reply, encoded, codec));
-        } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError undecodable) {
+        } catch (Throwable any) {
+            Throwable undecodable = ApplicationErrors.caught(any);
             return new Answer.Failed("The reply to a query of group " + group + " cannot be decoded on this node; if"
                     + " the members run a later version of the application, deploy it here too: "
                     + describe(undecodable));
@@ -108,7 +110,8 @@ final class Answers {
                 throw disk; // the replica stops, and other members answer
             } catch (NotAppliedException.QueryFailed failed) {
                 return new Answer.Failed(String.valueOf(failed.getMessage()));
-            } catch (RuntimeException | StackOverflowError | OutOfMemoryError | LinkageError | AssertionError thrown) {
+            } catch (Throwable any) {
+                Throwable thrown = ApplicationErrors.caught(any);
                 return new Answer.Failed("A waiting query of group " + group + " cannot be decoded by a member, or its"
                         + " reply cannot be encoded. Fix its types, or deploy members first: " + describe(thrown));
             } finally {

@@ -5,6 +5,7 @@ import io.murmuration.Versioned;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.core.wait.Answer;
 import io.murmuration.core.wait.Waiter;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.RefusalCause;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -74,9 +75,7 @@ final class CallerWaiter extends Waiter {
         } catch (Throwable thrown) {
             leave();
             result.completeExceptionally(thrown);
-            if (thrown instanceof OutOfMemoryError fatal) {
-                throw fatal;
-            }
+            ApplicationErrors.rethrowIfFatal(thrown);
         }
     }
 

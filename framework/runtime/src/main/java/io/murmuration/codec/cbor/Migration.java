@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.actor.cbor.Aliases;
 import io.murmuration.actor.cbor.Migrations;
 import io.murmuration.core.model.Codec.CodecException;
+import io.murmuration.machine.internal.ApplicationErrors;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
@@ -66,7 +67,8 @@ public record Migration(String type, JacksonMigration code, int current, int sup
         T result;
         try {
             result = method.get();
-        } catch (Exception | StackOverflowError | AssertionError | LinkageError e) {
+        } catch (Throwable any) {
+            Throwable e = ApplicationErrors.caught(any);
             throw failed(from, "it threw " + e, e);
         }
         if (result == null) {

@@ -10,6 +10,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.LoggedWrapper;
@@ -212,13 +213,17 @@ public final class Evaluator<S> {
         return (S) EntityState.rewrapped(copy, Objects.requireNonNull(EntityState.in(shared)));
     }
 
-    private RuntimeException failure(Command<?> command, Meta meta, Throwable thrown) {
-        // With logged results, a fold has changed nothing, and its retry would end each next leader too.
-        if ((thrown instanceof OutOfMemoryError && !state.logsResults())
-                || thrown instanceof InternalError
-                || thrown instanceof UnknownError) {
-            throw (Error) thrown; // ends the process
+    /** With logged results, a fold has changed nothing, and its retry would end each next leader too. */
+    private Throwable survived(Throwable thrown) {
+        Throwable cause = thrown instanceof Codec.CodecException ? thrown.getCause() : thrown;
+        if (cause instanceof OutOfMemoryError full && !state.logsResults()) {
+            throw full; // ends the process
         }
+        return ApplicationErrors.caught(thrown);
+    }
+
+    private RuntimeException failure(Command<?> command, Meta meta, Throwable any) {
+        Throwable thrown = survived(any);
         // A disk error says nothing about the command, so a dry run must not reject it.
         return thrown instanceof TableFailed disk ? disk : FoldFailed.threw(group, meta.index(), command, thrown);
     }
@@ -242,9 +247,8 @@ public final class Evaluator<S> {
             if (codec.decode(encoded) instanceof Command<?> command) {
                 return command;
             }
-        } catch (OutOfMemoryError | InternalError | UnknownError fatal) {
-            throw fatal;
-        } catch (Throwable thrown) {
+        } catch (Throwable any) {
+            Throwable thrown = survived(any);
             throw new FoldFailed(group, meta.index(), manifest, "could not be decoded", thrown);
         }
         throw new FoldFailed(

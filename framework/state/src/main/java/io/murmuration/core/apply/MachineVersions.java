@@ -5,6 +5,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.ApplicationErrors;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a machine version that the group activates, and creates the command that migrates the state. */
@@ -36,7 +37,8 @@ public final class MachineVersions {
             Command<?> command =
                     options.upgrade() == null ? null : options.upgrade().command(from, to);
             return command == null ? null : codec.encode(command);
-        } catch (RuntimeException thrown) {
+        } catch (Throwable any) {
+            Throwable thrown = ApplicationErrors.caught(any);
             throw new FoldFailed(group, index, name, "could not be created", thrown);
         }
     }

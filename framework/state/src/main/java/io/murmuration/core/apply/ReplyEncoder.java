@@ -8,6 +8,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.ApplicationErrors;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a fold's result into the reply for its caller and a digest for the outcome chain. Not thread-safe. */
@@ -47,7 +48,10 @@ final class ReplyEncoder {
         }
         try {
             return encoded(result.reply(), command, chain);
-        } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
+        } catch (OutOfMemoryError full) {
+            throw full; // It fails the command, as in its fold.
+        } catch (Throwable any) {
+            Throwable thrown = ApplicationErrors.caught(any);
             return withoutDigest(ReplyLimits.unencodable(name, "")).losing(name, thrown);
         }
     }
@@ -57,7 +61,10 @@ final class ReplyEncoder {
         try {
             return withoutDigest(
                     ReplyLimits.declined(reason, value == null ? null : codec.encodeRejection(value, command)));
-        } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
+        } catch (OutOfMemoryError full) {
+            throw full; // It fails the command, as in its fold.
+        } catch (Throwable any) {
+            Throwable thrown = ApplicationErrors.caught(any);
             return withoutDigest(ReplyLimits.declined(reason, null))
                     .losing(command.getClass().getName(), thrown);
         }

@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.ServiceConfigurationError;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -488,6 +489,58 @@ class StoredSchemaTest {
         follow(new Payload.SchemaChanged("BUILD members.mail "));
 
         assertThat(schema().stale(IndexStates.Stale.MISMATCHED)).containsExactly("members.mail");
+    }
+
+    private static final class WithoutMessage extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public String getMessage() {
+            throw new IllegalStateException();
+        }
+    }
+
+    static List<Throwable> survivable() {
+        return List.of(
+                new OutOfMemoryError(),
+                new ServiceConfigurationError("none"),
+                new InterruptedException(),
+                new Throwable(),
+                new IllegalStateException("wrapped", new WithoutMessage()),
+                new WithoutMessage());
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T extends Throwable> String sneak(Throwable thrown) throws T {
+        throw (T) thrown;
+    }
+
+    @Test
+    void whatAFoldSurvivesAnIndexFunctionSurvivesToo() {
+        for (Throwable thrown : survivable()) {
+            Index<Member, String> throwing = byMail(mail -> sneak(thrown));
+            start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 3);
+            ReplicaSchema followed = leader.follower(
+                            teams(MEMBERS).index(throwing).build())
+                    .appliedState()
+                    .schema();
+            assertThat(followed.mismatched()).containsExactly("members.mail");
+
+            deploy(teams(MEMBERS).index(throwing));
+            assertThat(IndexSample.mismatched(schema().kinds(), table())).containsExactly("members.mail");
+            assertThat(scan()).containsExactly("members.mail");
+            assertThat(join(9, "Ann")).isInstanceOf(Payload.Aborted.class);
+
+            start(
+                    Entities.startingFrom(new Team(0), Join.class, Join::team)
+                            .on(
+                                    Join.class,
+                                    (team, join, meta) ->
+                                            Applied.of(new Team(sneak(thrown).length()))),
+                    FeatureLevel.LATEST,
+                    0);
+            assertThat(join(9, "Ann")).isInstanceOf(Payload.Aborted.class);
+        }
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.text.Printable;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.IndexCheck;
 import java.util.ArrayList;
@@ -84,9 +85,8 @@ public final class EntityScan implements AutoCloseable {
                 indices.add(row.key(), codec.decode(row.value()));
             }
             return null;
-        } catch (OutOfMemoryError | InternalError | UnknownError fatal) {
-            throw fatal;
-        } catch (Throwable thrown) {
+        } catch (Throwable any) {
+            Throwable thrown = ApplicationErrors.caught(any);
             String text =
                     thrown instanceof Codec.CodecException ? String.valueOf(thrown.getMessage()) : thrown.toString();
             return Printable.of(text.replaceAll("\\s+", " "), ERROR_CHARS_MAX);

@@ -4,6 +4,7 @@ import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.model.Codec;
+import io.murmuration.machine.internal.ApplicationErrors;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -48,8 +49,8 @@ public final class DryRunCopy {
                                 : original);
             }
             return new DryRunCopy(copy, mutable, null);
-        } catch (Exception | StackOverflowError | AssertionError | LinkageError failure) {
-            return new DryRunCopy(null, true, failure);
+        } catch (Throwable failure) {
+            return new DryRunCopy(null, true, ApplicationErrors.caught(failure));
         }
     }
 

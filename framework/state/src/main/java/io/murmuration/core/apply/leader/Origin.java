@@ -3,6 +3,7 @@ package io.murmuration.core.apply.leader;
 import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.spi.Relayed;
@@ -28,7 +29,8 @@ public enum Origin {
         Object value;
         try {
             value = codec.decode(effect == null ? Objects.requireNonNull(next.command()) : effect.value());
-        } catch (Exception | StackOverflowError | AssertionError | LinkageError unreadable) {
+        } catch (Throwable unreadable) {
+            ApplicationErrors.rethrowIfFatal(unreadable);
             return ordinary;
         }
         // The test kit delivers a request from another shard without its envelope.

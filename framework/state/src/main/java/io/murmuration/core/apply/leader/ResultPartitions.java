@@ -7,6 +7,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.spi.EntityState;
@@ -58,7 +59,8 @@ public final class ResultPartitions {
             if (target == null || !rule.separates(emitter, target) || sent.includes(effect.value(), codec)) {
                 return null;
             }
-        } catch (Exception | StackOverflowError | AssertionError | LinkageError unreadable) {
+        } catch (Throwable unreadable) {
+            ApplicationErrors.rethrowIfFatal(unreadable);
             return null; // the evaluation reports it
         }
         return "The entity " + target + " is in another partition than the effect. Let the handler return a command"

@@ -6,6 +6,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.MachineRpc.StillFolding;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.spi.Relayed;
 import java.util.Map;
 import java.util.Objects;
@@ -44,7 +45,8 @@ public final class UnfinishedFolds {
     private static Encoded withEqualFill(Encoded command, Codec codec) {
         try {
             return codec.decode(command) instanceof Relayed<?> sent ? codec.encode(sent.withSenderFill(1)) : command;
-        } catch (Exception | StackOverflowError | AssertionError | LinkageError unreadable) {
+        } catch (Throwable unreadable) {
+            ApplicationErrors.rethrowIfFatal(unreadable);
             return command;
         }
     }

@@ -21,6 +21,7 @@ import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TimerKey;
 import java.util.ArrayList;
@@ -253,9 +254,8 @@ public final class UnreadableValues {
                 }
             }
             return otherType;
-        } catch (OutOfMemoryError | InternalError | UnknownError fatal) {
-            throw fatal;
-        } catch (Throwable thrown) {
+        } catch (Throwable any) {
+            Throwable thrown = ApplicationErrors.caught(any);
             return Printable.of(FoldFailed.describe(thrown), ERROR_CHARS_MAX);
         }
     }
