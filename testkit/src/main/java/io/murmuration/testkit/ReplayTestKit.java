@@ -120,7 +120,8 @@ public final class ReplayTestKit {
     }
 
     private static List<String> stepsOf(ReleaseReport report, Path backup) {
-        String text = Stream.concat(report.lines().stream(), report.unchecked().stream())
+        String text = Stream.of(report.lines(), report.unchecked(), List.of(report.rollback()))
+                .flatMap(List::stream)
                 .map(line -> "\n" + line)
                 .collect(Collectors.joining());
         if (report.worst() == Verdict.BREAKING) {

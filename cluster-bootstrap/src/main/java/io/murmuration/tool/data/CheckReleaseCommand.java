@@ -7,6 +7,7 @@ import io.murmuration.actor.format.BackupFormat;
 import io.murmuration.actor.group.DirectoryReplay;
 import io.murmuration.data.release.ReleaseCheck;
 import io.murmuration.data.release.ReleaseReport;
+import io.murmuration.data.release.Rollback;
 import io.murmuration.data.release.Verdict;
 import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.CommandException;
@@ -135,6 +136,11 @@ public final class CheckReleaseCommand implements Callable<Integer> {
         }
         report.unchecked().forEach(sentence -> output.line("not checked: %s", sentence));
         report.unchecked().forEach(result.putArray("unchecked")::add);
+        Rollback rollback = report.rollback();
+        output.line("%s", rollback);
+        ObjectNode outlook = result.putObject("rollback")
+                .put("verdict", rollback.outlook().name().toLowerCase(Locale.ROOT));
+        rollback.reasons().forEach(outlook.putArray("reasons")::add);
         output.line(
                 "Differences: %,d. Verdict: %s.",
                 differences.size(), report.worst().label());

@@ -97,9 +97,9 @@ final class CheckReleaseTest extends DataFiles {
                     FIRST,
                     later,
                     "breaking: The data has version 2",
-                    "breaking: .*initial entities",
                     "breaking: .*values of the first kind.*\"ann\"",
-                    "needs a step: The feed is removed");
+                    "needs a step: The feed is removed",
+                    "needs a step: The initial entity .* cannot read");
             assertThat(lines(publishing(1), later)).anyMatch(line -> line.startsWith("needs a step: The feed changes"));
         }
     }

@@ -103,6 +103,7 @@ public class GroupCodec implements Codec {
     private final HashedParts parts;
     private final ValueForms valueForms;
     private final boolean entities;
+    private String releaseFacts = "";
     private @Nullable ValueJson json;
     /** Encodes strings that Pekko's string serializer would alter. Null if no reply or state is a bare string. */
     private final @Nullable CborMapping escapedText;
@@ -162,6 +163,7 @@ public class GroupCodec implements Codec {
         parts = other.parts;
         valueForms = other.valueForms;
         entities = other.entities;
+        releaseFacts = other.releaseFacts;
         escapedText = other.escapedText;
     }
 
@@ -186,6 +188,9 @@ public class GroupCodec implements Codec {
             if (!InitialStates.isInUse(group.machine().initial())) {
                 check.initial(EntityState.withoutTable(group.machine().initial()));
                 codec.warnOfFailingSnapshots(group);
+            }
+            if (EntityState.in(group.machine().initial()) != null) {
+                codec.releaseFacts = ReleaseFacts.of(group.machine(), codec).text();
             }
             return codec;
         });
@@ -472,6 +477,11 @@ public class GroupCodec implements Codec {
     @Override
     public Set<String> typeFingerprints() {
         return typeParts.fingerprints();
+    }
+
+    @Override
+    public String releaseFacts() {
+        return releaseFacts;
     }
 
     @Override

@@ -38,7 +38,16 @@ public final class SampleCommand {
 
     /** Returns null if the type has no such scalar, or rejects the values. */
     public @Nullable Object with(String key) {
-        Values values = new Values(key);
+        return build(new Values(key, false));
+    }
+
+    /** A sample with large numbers, and with texts that trimming, cutting or a change of case would alter. */
+    @Nullable
+    Object unusual() {
+        return build(new Values("", true));
+    }
+
+    private @Nullable Object build(Values values) {
         try {
             Object sample = values.of(TypeFactory.defaultInstance().constructType(type));
             return values.seen > position ? sample : null;
@@ -49,16 +58,18 @@ public final class SampleCommand {
 
     private final class Values extends SampleValues {
         private final String key;
+        private final boolean unusual;
         private int seen;
 
-        Values(String key) {
+        Values(String key, boolean unusual) {
             super(TypeFactory.defaultInstance());
+            this.unusual = unusual;
             this.key = key;
         }
 
         @Override
         Object scalar(Object value) {
-            return seen++ == position ? inPlaceOf(value, key) : value;
+            return seen++ == position ? inPlaceOf(value, key) : unusual ? unusualFor(value) : value;
         }
 
         @Override
@@ -76,7 +87,7 @@ public final class SampleCommand {
             return create(
                     canonical,
                     values,
-                    replacements.computeIfAbsent(List.of(canonical, seen), any -> search(canonical, values)));
+                    replacements.computeIfAbsent(List.of(canonical, seen, unusual), any -> search(canonical, values)));
         }
 
         /** Keeps a replacement if the constructor then fails in another place, because it may have passed a check. */
@@ -133,6 +144,17 @@ public final class SampleCommand {
             return List.of(n.movePointRight(2), n.movePointLeft(2));
         }
         return value instanceof Double n ? List.of(n * 100, n / 100) : List.of();
+    }
+
+    private static Object unusualFor(Object scalar) {
+        if (scalar instanceof Long n) {
+            return n * 1_000_003;
+        } else if (scalar instanceof Integer n) {
+            return n * 10_007;
+        }
+        return scalar instanceof String text
+                ? " Xy" + text + "/Z:\u00e9.b@c_d-e+f#g|0123456789 abcdefghijklm "
+                : scalar;
     }
 
     private static Object inPlaceOf(Object scalar, String key) {

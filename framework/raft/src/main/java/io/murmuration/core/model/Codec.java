@@ -415,6 +415,16 @@ public interface Codec {
         return Set.of();
     }
 
+    /**
+     * Describes the initial entities, keys and reply types of a machine of entities, for later releases to compare.
+     *
+     * @return one word that is the same at every call, or nothing
+     * @since 0.6.0
+     */
+    default String releaseFacts() {
+        return "";
+    }
+
     /** Thrown when a value cannot be encoded or decoded. */
     class CodecException extends RuntimeException {
         private static final long serialVersionUID = 1L;

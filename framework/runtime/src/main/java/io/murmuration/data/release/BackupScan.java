@@ -27,14 +27,18 @@ import org.jspecify.annotations.Nullable;
  * Decodes every value of a backup file, one at a time.
  *
  * @param relations null for a plain state
+ * @param meanings likewise
  */
-record BackupScan(ReleaseCheck release, @Nullable RelationChanges relations) {
+record BackupScan(
+        ReleaseCheck release,
+        @Nullable RelationChanges relations,
+        @Nullable MeaningChanges meanings) {
 
     void run(Path file, Snapshot head) throws IOException {
         try {
-            var unused = release.codec().decodeState(head.state());
+            var unused = relations == null ? release.codec().decodeState(head.state()) : null;
         } catch (Codec.CodecException unreadable) {
-            unreadable(relations == null ? "states" : "initial entities of snapshots", unreadable.getMessage());
+            unreadable("states", unreadable.getMessage());
         }
         ManagedState managed = head.managed();
         Stream.of(managed.timers(), managed.effects(), managed.keys())
@@ -61,7 +65,7 @@ record BackupScan(ReleaseCheck release, @Nullable RelationChanges relations) {
         } else if (relations != null && CellKeys.isBelowEntity(key)) {
             relations.addCell(key);
         } else if (FeedLoader.isEvent(row) && release.machine().options().publishing() == null) {
-            release.feedRemoved();
+            release.feedRemoved(relations != null && relations.isDescribed());
         } else if (FeedLoader.isEvent(row)) {
             EventRow event = EventRow.of(row.value());
             var unused = decoded(event.value(), "events", event.key());
@@ -81,6 +85,8 @@ record BackupScan(ReleaseCheck release, @Nullable RelationChanges relations) {
                                 example(timer.key(), why));
             } else if (why != null) {
                 unreadable("timers", example(timer.key(), why));
+            } else if (meanings != null) {
+                meanings.addTimer(timer);
             }
         } else if (content instanceof ManagedState.Effect effect) {
             String why = UnreadableValues.whyNot(effect, release.machine(), release.codec());
@@ -90,8 +96,27 @@ record BackupScan(ReleaseCheck release, @Nullable RelationChanges relations) {
         } else if (content instanceof ManagedState.Key key) {
             Encoded reply = UnreadableValues.valueOf(key.reply());
             if (reply != null) {
-                var unused = decoded(reply, "replies of idempotency keys", key.key());
+                keptReply(key, reply);
             }
+        }
+    }
+
+    /** Entities can retire a command. No retry then receives its reply, so the release need not know that type. */
+    private void keptReply(ManagedState.Key key, Encoded reply) {
+        boolean known = meanings == null || release.codec().knows(reply);
+        Object value = known ? decoded(reply, "replies of idempotency keys", key.key()) : null;
+        if (meanings != null && !meanings.knowsReplies() && (!known || (value != null && !meanings.isAnswer(value)))) {
+            release.report()
+                    .count(
+                            STEP,
+                            "Idempotency keys keep replies of a type that no command of this release has. That is"
+                                    + " harmless if their command is retired. Otherwise keep its reply, with an alias"
+                                    + " if the class was renamed, and add a new command for a new type.",
+                            example(
+                                    key.key(),
+                                    value == null
+                                            ? reply.manifest()
+                                            : value.getClass().getName()));
         }
     }
 

@@ -96,16 +96,27 @@ final class RelationChanges {
         if (check.drops(name)) {
             report.add(
                     STEP,
-                    subject + " is dropped, which deletes its data for good. First stop writing to it, and"
-                            + " take a snapshot on every member.");
+                    subject + " is dropped, which deletes its data for good. First stop using it"
+                            + (StoredRelations.isKind(name) ? ", and let its sent commands and requests finish" : "")
+                            + (described ? "." : ". Then take a snapshot on every member."));
         } else if (!listed && !kinds.declares(name)) {
             report.add(STEP, SchemaCheck.undeclared(name));
         } else if (!listed && described) {
             report.add(SAFE, subject + " is new.");
+            report.endsRollbackOnceUsed("the " + StoredRelations.label(name));
         } else if (check.differences().containsKey(name)) {
             String harmless = subject + " is removed or moved. It is empty in the backup, and must stay so until the"
                     + " deployment.";
             report.safeIfAlways(!StoredRelations.hasData(outline, name), harmless);
+        }
+        StoredSchema.Part before = stored.relations().get(name);
+        StoredSchema.Part now = declared.relations().get(name);
+        if (described
+                && before != null
+                && now != null
+                && (!before.type().equals(now.type()) || check.differences().containsKey(name))) {
+            report.endsRollback(subject + " gets another type or kind, which the previous release would refuse. To"
+                    + " keep a rollback possible, leave it as it is.");
         }
     }
 
@@ -141,6 +152,10 @@ final class RelationChanges {
         } catch (EntityRefused undeclared) {
             report.add(BREAKING, String.valueOf(undeclared.getMessage()));
         }
+    }
+
+    boolean isDescribed() {
+        return described;
     }
 
     boolean declares(String relation) {

@@ -55,13 +55,18 @@ public record ReleaseCheck(StateMachine<?> machine, Codec codec, ReleaseReport r
         }
         StoredSchema stored = StoredSchema.read(backup.cells());
         if (stored == null) {
-            report.skipped("The backup has no stored schema, which only entities have from feature level 7. A changed"
-                    + " type or migration therefore shows only if a value in the backup cannot be read.");
+            report.hidesRollback("The backup has no stored schema, which only entities have from feature level 7. A"
+                    + " changed type or migration therefore shows only if a value in the backup cannot be read. Use a"
+                    + " new field, constant or command only after the rollout.");
         } else {
             new TypeChanges(stored, codec).addTo(report);
             compareFeed(stored.feed(), DeclaredSchema.of(machine, codec, 0).feed());
         }
-        new BackupScan(this, relations).run(file, backup.head());
+        MeaningChanges meanings = entities ? new MeaningChanges(this, stored) : null;
+        if (meanings != null) {
+            meanings.compare(backup.head(), name == null);
+        }
+        new BackupScan(this, relations, meanings).run(file, backup.head());
     }
 
     private void compareVersion(int active) {
@@ -76,6 +81,8 @@ public record ReleaseCheck(StateMachine<?> machine, Codec codec, ReleaseReport r
                     SAFE,
                     "The machine version rises from " + active + " to " + declared
                             + ". Once all members run this release, it cannot be rolled back.");
+            report.endsRollback("The previous release lacks machine version " + declared + ". To keep a rollback"
+                    + " possible, first deploy the new behavior without raising the version.");
         }
     }
 
@@ -91,7 +98,7 @@ public record ReleaseCheck(StateMachine<?> machine, Codec codec, ReleaseReport r
             return;
         }
         if (pending.failure().isEmpty()) {
-            report.add(STEP, problem + "Wait until the running release has applied it.");
+            report.addReversible(STEP, problem + "Wait until the running release has applied it.");
         } else if (hasCommand) {
             report.add(STEP, problem + "Test that this release can fold its command. " + pending.failure());
         } else {
@@ -108,8 +115,9 @@ public record ReleaseCheck(StateMachine<?> machine, Codec codec, ReleaseReport r
         }
         if (stored.isEmpty()) {
             report.add(SAFE, "The feed is new.");
+            report.endsRollbackOnceUsed("the feed");
         } else if (declared.isEmpty()) {
-            feedRemoved();
+            feedRemoved(true);
         } else {
             Feed before = Feed.parse(stored);
             Feed after = Feed.parse(declared);
@@ -117,18 +125,19 @@ public record ReleaseCheck(StateMachine<?> machine, Codec codec, ReleaseReport r
             if (!before.type().equals(after.type())) {
                 report.add(STEP, change + " Deploy the new type to its consumers first.");
             } else if (after.time().compareTo(before.time()) < 0 || after.bytes() < before.bytes()) {
-                report.add(STEP, change + " Let its consumers catch up first.");
+                report.addReversible(STEP, change + " Let its consumers catch up first.");
             } else {
                 report.add(SAFE, change);
             }
         }
     }
 
-    void feedRemoved() {
+    /** A replay with a stored schema takes the events from the logged results, and the feed from that schema. */
+    void feedRemoved(boolean described) {
         report.add(
                 STEP,
-                "The feed is removed. Stop its consumers and projections first, and take a snapshot on every"
-                        + " member after the last event.");
+                "The feed is removed. Stop its consumers and projections first"
+                        + (described ? "." : ", and take a snapshot on every member after the last event."));
     }
 
     private record Feed(String type, Duration time, long bytes) {

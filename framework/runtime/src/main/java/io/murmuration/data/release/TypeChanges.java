@@ -4,6 +4,8 @@ import static io.murmuration.data.release.Verdict.BREAKING;
 import static io.murmuration.data.release.Verdict.SAFE;
 import static io.murmuration.data.release.Verdict.STEP;
 
+import io.murmuration.codec.ReleaseFacts;
+import io.murmuration.codec.ReleaseFacts.Topic;
 import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.internal.StoredSchema;
@@ -28,8 +30,9 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
     private static final List<String> WHOLE_NUMBERS =
             List.of("byte", "short", "int", "long", "BigInteger", "BigDecimal");
 
-    private static final String UNUSED = " If it was renamed, add an alias. Otherwise stop using it first, and then"
-            + " take a snapshot on every member, so that no log holds it.";
+    /** Replicas replay logged results and not commands, so no snapshot is needed. */
+    static final String RETIRE = " If it was renamed, add an alias. Otherwise first stop using it, and wait until no"
+            + " entity, row, timer, pending effect or event holds it. A check of a new backup shows that.";
 
     /** A word such as "record", and the type of each field. Constants and members have an empty type. */
     private record Shape(String word, Map<String, String> parts) {
@@ -100,12 +103,19 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
         Set<String> migrated = compareMigrations(report);
         droppedFields().forEach(why -> report.add(BREAKING, why));
         if (stored.shapes().isEmpty()) {
-            report.skipped("The stored schema lists no types, because there are too many. Only values were checked.");
+            report.hidesRollback(
+                    "The stored schema lists no types, because there are too many. Only values were checked.");
             return;
         }
-        codec.typeShapes().keySet().stream()
-                .filter(type -> !stored.shapes().containsKey(type))
-                .forEach(type -> report.add(SAFE, "The type " + type + " is new."));
+        for (String type : codec.typeShapes().keySet()) {
+            if (!stored.shapes().containsKey(type)) {
+                report.add(SAFE, "The type " + type + " is new.");
+                if (!migrated.contains(type)) {
+                    report.endsRollbackOnceUsed("the type " + type);
+                }
+            }
+        }
+        compareClassesOfFields(migrated, report);
         stored.shapes().forEach((type, before) -> {
             String after = codec.typeShapes().get(type);
             if (after != null && (before.equals(after) || before.equals(DeclaredSchema.hashOf(after)))) {
@@ -114,9 +124,13 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
             String change = "The type " + type
                     + (after == null ? " is removed." : " changes from \"" + before + "\" to \"" + after + "\".");
             if (migrated.contains(type)) {
-                report.add(STEP, change + " Test that the migration converts it wherever it occurs.");
+                report.addReversible(STEP, change + " Test that the migration converts it wherever it occurs.");
+                if (after != null && versionAfter(type) == versionBefore(type)) {
+                    report.endsRollback("The type " + type + " may also occur where no migration converts it back. To"
+                            + " keep a rollback possible, give it a migration of its own.");
+                }
             } else if (after == null) {
-                report.add(STEP, change + UNUSED);
+                report.addReversible(STEP, change + RETIRE);
             } else if (Shape.parse(before).word().equals(Shape.parse(after).word())) {
                 compareParts(type, Shape.parse(before), Shape.parse(after), report);
             } else {
@@ -135,10 +149,12 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
             String change = "The migration of " + type + " goes from version " + versionBefore(type) + " to "
                     + versionAfter(type);
             if (versionAfter(type) > versionBefore(type)) {
-                report.add(
-                        STEP,
-                        change + ". To keep a rollback possible, first deploy a release whose"
-                                + " supportedForwardVersion is " + versionAfter(type) + ".");
+                report.addReversible(STEP, change + ". Test that it converts every stored value.");
+                if (!ReleaseFacts.in(stored).about(Topic.READS).containsKey(type + "@" + versionAfter(type))) {
+                    report.endsRollback("The backup does not show that the previous release reads version "
+                            + versionAfter(type) + " of " + type + ". To keep a rollback possible, first deploy a"
+                            + " release whose supportedForwardVersion is " + versionAfter(type) + ".");
+                }
                 addWithContents(type, migrated);
             } else if (versionAfter(type) < versionBefore(type)
                     && codec.typeShapes().containsKey(type)
@@ -150,11 +166,39 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
         return migrated;
     }
 
+    /** Equal shapes can hold different classes of the same simple name, which only the fingerprints tell apart. */
+    private void compareClassesOfFields(Set<String> migrated, ReleaseReport report) {
+        TypeHistory own = TypeHistory.EMPTY.adopting(codec.typeFingerprints()).adopting(codec.plainFingerprints());
+        own.adopted().forEach((type, now) -> {
+            TypeFingerprint before = stored.history().adopted().getOrDefault(type, now);
+            if (!migrated.contains(now.name())
+                    && now.links().entrySet().stream()
+                            .anyMatch(link -> !link.getValue()
+                                    .equals(before.links().getOrDefault(link.getKey(), link.getValue())))
+                    && keepsTypesOfFields(now.name())) {
+                report.add(
+                        STEP,
+                        "In " + now.name() + ", a field holds another class of the same simple name. If that class was"
+                                + " moved, add an alias. Otherwise add a migration.");
+            }
+        });
+    }
+
+    private boolean keepsTypesOfFields(String type) {
+        Map<String, String> now =
+                Shape.parse(codec.typeShapes().getOrDefault(type, "")).parts();
+        return Shape.parse(stored.shapes().getOrDefault(type, "")).parts().entrySet().stream()
+                .allMatch(field -> field.getValue().equals(now.getOrDefault(field.getKey(), field.getValue()))
+                        || WHOLE_NUMBERS.contains(field.getValue()));
+    }
+
     /** Shapes refer to other types by their simple names. */
     private void addWithContents(String type, Set<String> found) {
         if (found.add(type)) {
-            List<String> words = List.of(stored.shapes().getOrDefault(type, "").split("[ :<>,\\[\\]]", -1));
-            stored.shapes().keySet().stream()
+            String both = stored.shapes().getOrDefault(type, "") + " "
+                    + codec.typeShapes().getOrDefault(type, "");
+            List<String> words = List.of(both.split("[ :<>,\\[\\]]", -1));
+            Stream.concat(stored.shapes().keySet().stream(), codec.typeShapes().keySet().stream())
                     .filter(other -> words.contains(other.replaceFirst(".*[.$]", "")))
                     .forEach(other -> addWithContents(other, found));
         }
@@ -176,17 +220,26 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
             if (after.word().equals("class")) {
                 report.add(STEP, change + " Test that each release reads what the other writes.");
             } else if (old == null && mayBeAbsent(now)) {
-                report.add(SAFE, change + " Use it only once all nodes and clients have it.");
+                report.add(
+                        SAFE,
+                        change + " Folds may use it at once, but a caller can send or receive it only if it has it"
+                                + " too.");
+                report.endsRollbackOnceUsed(name + " in " + type);
             } else if (now == null && mayBeAbsent(old)) {
-                report.add(STEP, change + UNUSED);
+                report.addReversible(STEP, change + RETIRE);
             } else if (old == null) {
                 report.add(
                         BREAKING,
                         change + " Older values lack it, so make it an Optional, or add an alias or a migration.");
             } else if (now == null) {
-                report.add(BREAKING, change + " Older values have it, so add an alias or a migration.");
+                report.add(
+                        BREAKING,
+                        change
+                                + " Older values have it. If it was renamed, add an alias. Otherwise add a migration that"
+                                + " removes it.");
             } else if (WHOLE_NUMBERS.contains(old) && WHOLE_NUMBERS.indexOf(old) < WHOLE_NUMBERS.indexOf(now)) {
                 report.add(SAFE, change);
+                report.endsRollbackOnceUsed("the wider range of " + name + " in " + type);
             } else {
                 report.add(STEP, change + " Add a migration, or test that each release reads what the other writes.");
             }

@@ -23,6 +23,12 @@ public final class DeclaredSchema {
     /** A description is one log entry. Beyond this size, it has only a hash of each shape, and then none. */
     private static final int SHAPES_BYTES_MAX = 48 << 10;
 
+    /**
+     * The entry of the history whose shape is {@link Codec#releaseFacts}. A release that does not know it keeps it, and
+     * no release takes another one for a reason to replace the description.
+     */
+    public static final String FACTS = "!";
+
     private DeclaredSchema() {}
 
     /** The description at an active machine version. */
@@ -54,6 +60,9 @@ public final class DeclaredSchema {
                                     + new TreeMap<>(codec.migrationVersions()),
                             List.of())
                     .text());
+        }
+        if (!codec.releaseFacts().isEmpty()) {
+            all.add(FACTS + "~" + codec.releaseFacts());
         }
         return all;
     }

@@ -1,0 +1,325 @@
+package io.murmuration.tool.data;
+
+import static io.murmuration.tool.data.Diaries.FIRST;
+import static io.murmuration.tool.data.Diaries.PAGES;
+import static io.murmuration.tool.data.Diaries.filled;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.actor.cbor.Aliases;
+import io.murmuration.actor.cbor.Migrations;
+import io.murmuration.codec.SerializationSettings;
+import io.murmuration.core.apply.schema.DeclaredSchema;
+import io.murmuration.core.model.Payload;
+import io.murmuration.data.release.ReleaseReport;
+import io.murmuration.data.release.Rollback.Outlook;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.EntityBuilder;
+import io.murmuration.machine.Rejects;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.Table;
+import io.murmuration.machine.internal.SchemaChange;
+import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.internal.TypeFingerprint;
+import io.murmuration.machine.internal.TypeHistory;
+import io.murmuration.tool.data.Diaries.Clock;
+import io.murmuration.tool.data.Diaries.Diary;
+import io.murmuration.tool.data.Diaries.Page;
+import io.murmuration.tool.data.Diaries.Wind;
+import io.murmuration.tool.data.Diaries.Write;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.serialization.jackson.JacksonMigration;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** No edit that changes the meaning of data is safe, and a rollback is possible only if nothing new can be stored. */
+@Tag("extended")
+@SuppressWarnings("SameNameButDifferent") // two releases of a class have the same simple name
+final class ReleaseVerdictsTest extends DataFiles {
+
+    private static final ClassLoader LOADER = ReleaseVerdictsTest.class.getClassLoader();
+
+    @AutoClose("terminate")
+    private static final ActorSystem<Void> SYSTEM =
+            ActorSystem.create(Behaviors.empty(), "verdicts", SerializationSettings.of(LOADER));
+
+    private static StateMachine<?> withClocks(Clock initial, Function<Wind, String> key) {
+        return withClocks(Entities.startingFrom(initial, Wind.class, key)
+                .on(Wind.class, (clock, wind, meta) -> Applied.of(clock, 0L)));
+    }
+
+    private static StateMachine<?> withClocks(EntityBuilder<?> clocks) {
+        return Diaries.diaries()
+                .table(PAGES)
+                .index(PAGES.index("text", Page::text))
+                .kind("clocks", clocks)
+                .build();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void reportsAChangedInitialEntityOfAnyKind(int shards) throws IOException {
+        Path backup = filled(FIRST, shards, 7).backUp(next());
+        assertLines(check(withClocks(new Clock(0), Wind::clock), backup));
+        assertLines(
+                check(withClocks(new Clock(1), Wind::clock), backup),
+                "needs a step: The initial entity of the kind clocks changes from .*0.* to .*1");
+        var diaries = Entities.startingFrom(new Diary(7), Write.class, Write::diary)
+                .on(Write.class, (diary, write, meta) -> Applied.of(diary, 0L))
+                .table(PAGES)
+                .index(PAGES.index("text", Page::text))
+                .kind("clocks", Diaries.clocks());
+        assertLines(check(diaries.build(), backup), "needs a step: The initial entity of the first kind changes");
+    }
+
+    @Test
+    void reportsChangedKeysWithoutAnyData() throws IOException {
+        Path backup = new FoldedService(FIRST, layout(0), new Random(1)).backUp(next());
+        assertLines(
+                check(withClocks(new Clock(0), wind -> "a/" + wind.clock()), backup),
+                "breaking: The key of .*Wind changes");
+        assertLines(
+                check(withClocks(new Clock(0), wind -> wind.clock().toLowerCase(Locale.ROOT)), backup),
+                "needs a step: The key of .*Wind changes");
+        assertLines(
+                check(Diaries.with(PAGES, Page::text).partitionedAt('/').build(), backup),
+                "needs a step: The group changes from no partitions to partitions at '/'");
+    }
+
+    @Test
+    void aTimerShowsAChangedKeyInAnOlderBackup() throws IOException {
+        assertLines(
+                check(withClocks(new Clock(0), wind -> "a/" + wind.clock()), withoutFacts(filled(FIRST, 0, 7))),
+                "breaking: The commands of timers have other keys.*\"hall\".*\"a/hall\"");
+    }
+
+    static final class Text {
+        record Wind(String clock) implements Command<String> {}
+
+        record Write(String diary, String text) implements Command<String> {}
+    }
+
+    static final class Typed {
+        record Receipt(long turns) {}
+
+        record Wind(String clock) implements Command<Receipt>, Rejects<Page> {}
+    }
+
+    @Test
+    void reportsAChangedReplyOrRejection() throws IOException {
+        var machine = withClocks(Entities.startingFrom(new Clock(0), Typed.Wind.class, Typed.Wind::clock)
+                .on(Typed.Wind.class, (clock, wind, meta) -> Applied.of(clock, new Typed.Receipt(0))));
+        try (Application next = Diaries.start(machine, next(), alias(Typed.Wind.class, Wind.class))) {
+            assertLines(
+                    check(next, filled(FIRST, 0, 7).backUp(next())),
+                    "needs a step: The reply of .*Wind changes from java.lang.Long to .*Receipt",
+                    "needs a step: The rejection of .*Wind changes from a plain reason to .*Page",
+                    "safe: The type .*Receipt is new");
+            assertLines(
+                    check(next, withoutFacts(filled(FIRST, 0, 7))),
+                    "needs a step: The reply or rejection of .*Wind changes to the new type .*Receipt",
+                    "safe: The type .*Receipt is new");
+        }
+    }
+
+    @Test
+    void aKeptReplyShowsAChangedTypeInAnOlderBackup() throws IOException {
+        var machine = Entities.startingFrom(new Diary(0), Text.Write.class, Text.Write::diary)
+                .on(Text.Write.class, (diary, write, meta) -> Applied.of(diary, ""))
+                .table(PAGES)
+                .index(PAGES.index("text", Page::text))
+                .kind(
+                        "clocks",
+                        Entities.startingFrom(new Clock(0), Text.Wind.class, Text.Wind::clock)
+                                .on(Text.Wind.class, (clock, wind, meta) -> Applied.of(clock, "")))
+                .build();
+        try (Application next = Diaries.start(machine, next(), alias(Text.class, Diaries.class))) {
+            assertLines(
+                    check(next, withoutFacts(filled(FIRST, 0, 7))),
+                    "needs a step: Idempotency keys keep replies of a type that no command");
+        }
+    }
+
+    sealed interface Job {
+        String id();
+    }
+
+    record Run(String id) implements Job, Command<Void> {}
+
+    record Repair(String id) implements Job, Command<Page> {}
+
+    @Test
+    void aRetiredCommandIsNotBreakingAndNeedsNoSnapshot() throws IOException {
+        var former = Entities.startingFrom(new Clock(0), Job.class, Job::id)
+                .on(Run.class, (clock, run, meta) -> Applied.of(clock))
+                .on(Repair.class, (clock, repair, meta) -> Applied.of(clock, new Page("done")));
+        FoldedService service =
+                new FoldedService(new Application(former.build(), LOADER, SYSTEM), layout(0), new Random(1));
+        service.ask(0, "once", new Repair("a"));
+        ReleaseReport report = check(
+                Entities.startingFrom(new Clock(0), Run.class, Run::id)
+                        .on(Run.class, (clock, run, meta) -> Applied.of(clock))
+                        .build(),
+                service.backUp(next()));
+        assertLines(report, "needs a step: .*Page is removed", "needs a step: .*Repair is removed");
+        assertThat(report.lines().toString()).doesNotContain("snapshot");
+        assertThat(report.rollback().outlook()).isEqualTo(Outlook.POSSIBLE);
+    }
+
+    static final class Wider {
+        record Clock(long alarms, Optional<String> note) {}
+    }
+
+    @Test
+    void whatThePreviousReleaseCannotReadEndsTheRollback() throws IOException {
+        Path backup = filled(FIRST, 0, 7).backUp(next());
+        assertThat(check(Diaries.renamed(), backup).rollback().toString()).startsWith("rollback possible");
+        assertThat(check(Diaries.first(), filled(FIRST, 0, 6).backUp(next()))
+                        .rollback()
+                        .toString())
+                .startsWith("rollback unknown");
+        Map.of(
+                        "machine version 1",
+                                Diaries.with(PAGES, Page::text).version(1).build(),
+                        "the table more",
+                                Diaries.with(PAGES, Page::text)
+                                        .table(Table.of("more", Page.class))
+                                        .build(),
+                        "Page as an effect",
+                                Diaries.with(PAGES, Page::text)
+                                        .emitting(Page.class)
+                                        .build(),
+                        "needs a step", Diaries.dropping())
+                .forEach((reason, machine) -> assertThat(
+                                check(machine, backup).rollback().toString())
+                        .startsWith("rollback not possible")
+                        .contains(reason));
+        var wider = withClocks(Entities.startingFrom(new Wider.Clock(0, Optional.empty()), Wind.class, Wind::clock)
+                .on(Wind.class, (clock, wind, meta) -> Applied.of(clock, 0L)));
+        try (Application next = Diaries.start(wider, next(), alias(Wider.Clock.class, Clock.class))) {
+            ReleaseReport report = check(next, backup);
+            assertLines(report, "safe: .*from int to long", "safe: .*note is new");
+            assertThat(report.rollback().toString())
+                    .startsWith("rollback not possible")
+                    .contains("the wider range of alarms", "note in");
+        }
+    }
+
+    static final class Forward extends JacksonMigration {
+        @Override
+        public int currentVersion() {
+            return 1;
+        }
+
+        @Override
+        public int supportedForwardVersion() {
+            return 2;
+        }
+
+        @Override
+        public JsonNode transform(int from, JsonNode json) {
+            return json;
+        }
+    }
+
+    @Test
+    void aMigrationInTwoStepsKeepsTheRollback() throws IOException {
+        String forward = Migrations.PATH + ".\"" + Diary.class.getName() + "\"=\"" + Forward.class.getName() + "\"";
+        try (Application between = Diaries.start(Diaries.first(), next(), forward);
+                Application last = Diaries.start(Diaries.first(), next(), Diaries.MIGRATION)) {
+            assertThat(check(last, filled(FIRST, 0, 7).backUp(next()))
+                            .rollback()
+                            .toString())
+                    .startsWith("rollback not possible")
+                    .contains("supportedForwardVersion is 2");
+            assertThat(check(last, filled(between, 0, 7).backUp(next()))
+                            .rollback()
+                            .outlook())
+                    .isEqualTo(Outlook.POSSIBLE);
+        }
+    }
+
+    static final class Own {
+        record Page(long number) {}
+
+        record Shelf(Optional<Diaries.Page> top, Optional<Page> bottom) {}
+    }
+
+    static final class Swapped {
+        record Shelf(Optional<Own.Page> top, Optional<Page> bottom) {}
+    }
+
+    private static <E> StateMachine<?> shelves(E initial) {
+        return Entities.startingFrom(initial, Run.class, Run::id)
+                .on(Run.class, (shelf, run, meta) -> Applied.of(shelf))
+                .build();
+    }
+
+    @Test
+    void reportsAnotherClassOfTheSameSimpleName() throws IOException {
+        var former = new Application(shelves(new Own.Shelf(Optional.empty(), Optional.empty())), LOADER, SYSTEM);
+        Path backup = new FoldedService(former, layout(0), new Random(1)).backUp(next());
+        var machine = shelves(new Swapped.Shelf(Optional.empty(), Optional.empty()));
+        try (Application next = Diaries.start(machine, next(), alias(Swapped.Shelf.class, Own.Shelf.class))) {
+            assertLines(check(next, backup), "needs a step: .*another class of the same simple name");
+        }
+    }
+
+    @Test
+    void otherFactsAreNoReasonToReplaceTheDescription() throws IOException {
+        FoldedService service = filled(FIRST, 0, 7);
+        var unused = withoutFacts(service);
+        assertThat(service.shards.get(0).schema().isCurrent()).isTrue();
+        assertThat(service.shards.get(0).schema().types().unknown())
+                .extracting(TypeFingerprint::type)
+                .containsExactly(DeclaredSchema.FACTS);
+    }
+
+    /** A backup with the description that 0.5.0 writes. */
+    private Path withoutFacts(FoldedService service) throws IOException {
+        StoredSchema schema = StoredSchema.read(service.shards.get(0).table());
+        var adopted = new HashMap<>(schema.history().adopted());
+        assertThat(adopted.remove(DeclaredSchema.FACTS)).isNotNull();
+        String text = schema.with(new TypeHistory(adopted)).text();
+        service.fold(0, new Payload.SchemaChanged(new SchemaChange(SchemaChange.Step.DESCRIBE, "", text).text()));
+        return service.backUp(next());
+    }
+
+    private static String alias(Class<?> current, Class<?> former) {
+        return Aliases.PATH + ".\"" + current.getName() + "\"=\"" + former.getName() + "\"";
+    }
+
+    private static ReleaseReport check(StateMachine<?> machine, Path backup) {
+        return check(new Application(machine, LOADER, SYSTEM), backup);
+    }
+
+    private static ReleaseReport check(Application release, Path backup) {
+        try {
+            return CheckReleaseCommand.check(release, backup, null, line -> {});
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static void assertLines(ReleaseReport report, String... beginnings) {
+        assertThat(report.lines())
+                .zipSatisfy(
+                        List.of(beginnings),
+                        (line, beginning) -> assertThat(line.toString()).matches(beginning + ".*"));
+    }
+}

@@ -1,0 +1,227 @@
+package io.murmuration.codec;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.murmuration.core.apply.schema.DeclaredSchema;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Rejects;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Kind;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.internal.TypeFingerprint;
+import io.murmuration.machine.spi.EntitySchema;
+import io.murmuration.machine.spi.EntityState;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.DeflaterInputStream;
+import java.util.zip.InflaterInputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a release of a machine of entities means by its data, beyond the fields of its types. The stored schema keeps it
+ * for {@code check-release}, and no node acts on it. A value is kept in its encoded form, so that a later release reads
+ * it through its aliases and migrations. The text is stored, and a reader skips the topics that it does not know.
+ *
+ * @param items the fields of each item, by its topic, a space and its name
+ */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public record ReleaseFacts(Map<String, List<String>> items) {
+    /** They share a log entry with the description. Beyond this size, the topics are left out, the last one first. */
+    private static final int TEXT_CHARS_MAX = 16 << 10;
+
+    private static final int VALUE_BYTES_MAX = 4 << 10;
+
+    /** The names are stored. */
+    public enum Topic {
+        /** The partition rule, under an empty name. */
+        PARTITIONS,
+        /** A version of a migrated type that the release reads, as {@code type@version}. */
+        READS,
+        /** A command, with the types of its reply and its rejection. */
+        COMMAND,
+        /** An effect or a sent command. */
+        EFFECT,
+        /** A command whose answer has a fold. */
+        REQUEST,
+        /** A kind, with its initial entity. */
+        INITIAL,
+        /** A command, with the kind and the key of a sample, and that sample. */
+        KEY,
+        /** The same for a sample with unusual values. */
+        UNUSUAL_KEY
+    }
+
+    /** Describes a release. This runs its constructors and key functions on made-up values. */
+    public static ReleaseFacts of(StateMachine<?> machine, Codec codec) {
+        EntitySchema<?> schema =
+                Objects.requireNonNull(EntityState.in(machine.initial())).schema();
+        Kinds kinds = Kinds.of(schema);
+        ReleaseFacts facts = new ReleaseFacts(new TreeMap<>());
+        facts.put(Topic.PARTITIONS, "", List.of(kinds.partitions().toString()));
+        codec.types().stream()
+                .filter(name -> name.matches("[^~]+@[0-9]+"))
+                .forEach(name -> facts.put(Topic.READS, name, List.of()));
+        for (Class<?> command : own(machine.commands(), codec)) {
+            String name = codec.storedName(command);
+            facts.put(
+                    Topic.COMMAND,
+                    name,
+                    List.of(argumentOf(command, Command.class, codec), argumentOf(command, Rejects.class, codec)));
+            SampleCommand samples = new SampleCommand(command, -1);
+            facts.put(Topic.KEY, name, attempt(() -> routed(samples.with(""), schema, codec)));
+            facts.put(Topic.UNUSUAL_KEY, name, attempt(() -> routed(samples.unusual(), schema, codec)));
+        }
+        Stream.of(machine.options().effects(), machine.spi().relayed())
+                .flatMap(types -> own(types, codec).stream())
+                .forEach(type -> facts.put(Topic.EFFECT, codec.storedName(type), List.of()));
+        kinds.requested().forEach(type -> facts.put(Topic.REQUEST, codec.storedName(type), List.of()));
+        for (Kind kind : kinds.all()) {
+            facts.put(Topic.INITIAL, kind.name(), attempt(() -> fieldsOf(codec.encode(kind.initial()))));
+        }
+        return facts;
+    }
+
+    /** Leaves out the framework's types, which differ between a group and a shard. */
+    private static List<Class<?>> own(Collection<Class<?>> types, Codec codec) {
+        return types.stream()
+                .filter(type -> codec.typeShapes().containsKey(codec.storedName(type)))
+                .toList();
+    }
+
+    private void put(Topic topic, String name, @Nullable List<String> fields) {
+        if (fields != null) {
+            items.put(topic + " " + name, fields);
+        }
+    }
+
+    private static String argumentOf(Class<?> command, Class<?> generic, Codec codec) {
+        JavaType[] found = TypeFactory.defaultInstance().constructType(command).findTypeParameters(generic);
+        return found.length == 0 ? "" : nameOf(found[0], codec);
+    }
+
+    private static String nameOf(JavaType type, Codec codec) {
+        if (type.isArrayType()) {
+            return nameOf(type.getContentType(), codec) + "[]";
+        }
+        String arguments = type.getBindings().getTypeParameters().stream()
+                .map(each -> nameOf(each, codec))
+                .collect(Collectors.joining(","));
+        return codec.storedName(type.getRawClass()) + (arguments.isEmpty() ? "" : "<" + arguments + ">");
+    }
+
+    private static @Nullable List<String> routed(@Nullable Object sample, EntitySchema<?> schema, Codec codec) {
+        Kind kind = sample == null ? null : Kinds.of(schema).ofCommand(sample);
+        String key = sample == null || kind == null ? null : schema.keyOf(sample);
+        List<String> value = sample == null ? null : fieldsOf(codec.encode(sample));
+        return kind == null || key == null || value == null
+                ? null
+                : Stream.concat(Stream.of(kind.name(), key), value.stream()).toList();
+    }
+
+    private static @Nullable List<String> fieldsOf(Encoded value) {
+        return value.bytes().length > VALUE_BYTES_MAX
+                ? null
+                : List.of(
+                        Integer.toString(value.serializer()),
+                        value.manifest(),
+                        HexFormat.of().formatHex(value.bytes()));
+    }
+
+    /** The value with which the fields of an initial entity or a sample end. */
+    public static Encoded valueIn(List<String> fields) {
+        int at = fields.size() - 3;
+        return new Encoded(
+                Integer.parseInt(fields.get(at)),
+                fields.get(at + 1),
+                HexFormat.of().parseHex(fields.get(at + 2)));
+    }
+
+    /** Returns null if the application's code throws, as it may for a value that it does not expect. */
+    public static <T> @Nullable T attempt(Supplier<@Nullable T> code) {
+        try {
+            return code.get();
+        } catch (OutOfMemoryError | InternalError | UnknownError fatal) {
+            throw fatal;
+        } catch (Throwable unexpected) {
+            return null;
+        }
+    }
+
+    /** The fields of a topic's items, by name. */
+    public Map<String, List<String>> about(Topic topic) {
+        String prefix = topic + " ";
+        Map<String, List<String>> found = new TreeMap<>();
+        items.forEach((item, fields) -> {
+            if (item.startsWith(prefix)) {
+                found.put(item.substring(prefix.length()), fields);
+            }
+        });
+        return found;
+    }
+
+    /** The stored form, which is one word. */
+    String text() {
+        Map<String, List<String>> kept = new TreeMap<>(items);
+        String text = packed(kept);
+        for (int last = Topic.values().length - 1; text.length() > TEXT_CHARS_MAX; last--) {
+            String prefix = Topic.values()[last] + " ";
+            kept.keySet().removeIf(item -> item.startsWith(prefix));
+            text = packed(kept);
+        }
+        return text;
+    }
+
+    private static String packed(Map<String, List<String>> items) {
+        String lines = items.entrySet().stream()
+                .map(item -> Stream.concat(Stream.of(item.getKey()), item.getValue().stream())
+                        .map(field -> URLEncoder.encode(field, UTF_8))
+                        .collect(Collectors.joining("\t")))
+                .collect(Collectors.joining("\n"));
+        return Base64.getEncoder()
+                .encodeToString(bytesOf(new DeflaterInputStream(new ByteArrayInputStream(lines.getBytes(UTF_8)))));
+    }
+
+    /** Those of the release that has last applied a command. They are empty if that ran on 0.5.0. */
+    public static ReleaseFacts in(@Nullable StoredSchema schema) {
+        TypeFingerprint stored =
+                schema == null ? null : schema.history().adopted().get(DeclaredSchema.FACTS);
+        Map<String, List<String>> items = new TreeMap<>();
+        if (stored != null) {
+            byte[] packed = Base64.getDecoder().decode(stored.shape());
+            new String(bytesOf(new InflaterInputStream(new ByteArrayInputStream(packed))), UTF_8)
+                    .lines()
+                    .map(line -> Stream.of(line.split("\t", -1))
+                            .map(field -> URLDecoder.decode(field, UTF_8))
+                            .toList())
+                    .forEach(fields -> items.put(fields.get(0), fields.subList(1, fields.size())));
+        }
+        return new ReleaseFacts(items);
+    }
+
+    private static byte[] bytesOf(InputStream stream) {
+        try (stream) {
+            return stream.readAllBytes();
+        } catch (IOException malformed) {
+            throw new UncheckedIOException(malformed);
+        }
+    }
+}

@@ -1,0 +1,259 @@
+package io.murmuration.data.release;
+
+import static io.murmuration.data.release.Verdict.BREAKING;
+import static io.murmuration.data.release.Verdict.STEP;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.murmuration.codec.ReleaseFacts;
+import io.murmuration.codec.ReleaseFacts.Topic;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.text.Printable;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Rejects;
+import io.murmuration.machine.internal.Kind;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.StoredRelations;
+import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.internal.TimerKey;
+import io.murmuration.machine.spi.EntitySchema;
+import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.spi.StateWrapper;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the edits of a machine of entities that leave every value readable, but change what it means: those of initial
+ * entities, keys, partitions and the types of replies.
+ */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+final class MeaningChanges {
+
+    private static final String KEEP_KEYS = " Stored entities keep their kinds and keys, so the command would miss"
+            + " them. Restore the key function and the kind. To change keys, export the data, edit them, and import it"
+            + " into a new service.";
+
+    private static final String KEEP_REPLY = " Idempotency keys and pending answers keep the former type, and callers"
+            + " with the other release expect their own. Keep the command as it was, and add a new one with the new"
+            + " type.";
+
+    private final ReleaseReport report;
+    private final Codec codec;
+    private final EntitySchema<?> schema;
+    private final Kinds kinds;
+    private final @Nullable StoredSchema stored;
+    private final ReleaseFacts before;
+    private final ReleaseFacts after;
+    private final List<Class<?>> answers;
+
+    MeaningChanges(ReleaseCheck release, @Nullable StoredSchema stored) {
+        this.report = release.report();
+        this.codec = release.codec();
+        this.schema = Objects.requireNonNull(EntityState.in(release.machine().initial()))
+                .schema();
+        this.kinds = Kinds.of(schema);
+        this.stored = stored;
+        this.before = ReleaseFacts.in(stored);
+        this.after = ReleaseFacts.of(release.machine(), codec);
+        this.answers = release.machine().commands().stream()
+                .map(TypeFactory.defaultInstance()::constructType)
+                .flatMap(command -> Stream.of(Command.class, Rejects.class)
+                        .flatMap(generic -> Stream.of(command.findTypeParameters(generic))))
+                .<Class<?>>map(JavaType::getRawClass)
+                .filter(type -> type != Object.class)
+                .distinct()
+                .toList();
+    }
+
+    /** Reports what the declarations show. */
+    void compare(Snapshot head, boolean sharded) {
+        compareInitial(kinds.all().get(0), () -> contentOf(codec.decodeState(head.state())));
+        kinds.all().stream().skip(1).forEach(this::compareRecordedInitial);
+        if (!sharded) {
+            comparePartitions(); // The rule of a service is in the names of its shards.
+        }
+        before.about(Topic.KEY).forEach((command, sample) -> {
+            if (hasSameKey(command, sample, BREAKING)) {
+                List<String> unusual = before.about(Topic.UNUSUAL_KEY).get(command);
+                var unused = unusual == null || hasSameKey(command, unusual, STEP);
+            }
+        });
+        if (before.about(Topic.KEY).isEmpty()) {
+            report.skipped("The backup records no keys of sample commands, as in 0.5.0 and earlier. A changed key"
+                    + " function therefore shows only in a pending timer, or with --replay.");
+        }
+        if (knowsReplies()) {
+            compareReplies();
+            compareUses(Topic.COMMAND, "a command");
+            compareUses(Topic.EFFECT, "an effect or a sent command");
+            compareUses(Topic.REQUEST, "a request");
+        } else {
+            report.skipped("The backup records no types of replies, as in 0.5.0 and earlier. A changed one therefore"
+                    + " shows only if it is a new type, or if no command has the type of a kept reply.");
+            inferReplies();
+        }
+    }
+
+    /** Whether the types of replies were compared command by command. */
+    boolean knowsReplies() {
+        return !before.about(Topic.COMMAND).isEmpty();
+    }
+
+    /** Whether any command declares the type of a value as its reply or its rejection. */
+    boolean isAnswer(Object value) {
+        return answers.stream().anyMatch(type -> type.isInstance(value));
+    }
+
+    private static Object contentOf(Object state) {
+        return state instanceof StateWrapper<?> wrapper ? contentOf(Objects.requireNonNull(wrapper.content())) : state;
+    }
+
+    private void compareRecordedInitial(Kind kind) {
+        List<String> former = before.about(Topic.INITIAL).get(kind.name());
+        if (former != null) {
+            compareInitial(kind, () -> codec.decode(ReleaseFacts.valueIn(former)));
+        } else if (stored == null || stored.relations().containsKey("/" + kind.name())) {
+            report.skipped("The backup does not record the initial entity of the kind " + kind.name()
+                    + ". Make sure that it is unchanged.");
+        }
+    }
+
+    /** The former one is decoded as a stored entity would be, so a mere change of its form is no difference. */
+    private void compareInitial(Kind kind, Supplier<@Nullable Object> decoder) {
+        Object former = ReleaseFacts.attempt(decoder);
+        if (former != null && Boolean.TRUE.equals(ReleaseFacts.attempt(() -> isSame(former, kind.initial())))) {
+            return;
+        }
+        report.add(
+                STEP,
+                "The initial entity of the " + StoredRelations.label("/" + kind.name()) + " changes from "
+                        + (former == null ? "one that this release cannot read" : Printable.of(former.toString(), 200))
+                        + " to " + Printable.of(kind.initial().toString(), 200)
+                        + ". An entity that has never differed from the initial one is not stored, so it would change"
+                        + " too, even if a command has chosen that value. Keep the former initial entity, and let the"
+                        + " fold that creates an entity set the new values. Deploy it as it is only if all such"
+                        + " entities should change.");
+    }
+
+    private boolean isSame(Object former, Object initial) {
+        return Arrays.equals(codec.hashState(former, () -> false), codec.hashState(codec.copy(initial), () -> false));
+    }
+
+    private void comparePartitions() {
+        List<String> former = before.about(Topic.PARTITIONS).get("");
+        if (former != null && !former.get(0).equals(kinds.partitions().toString())) {
+            report.add(
+                    STEP,
+                    "The group changes from " + former.get(0) + " to " + kinds.partitions() + ". Keep the key"
+                            + " functions, and first make sure that no fold, call, event or range leaves its"
+                            + " partition under the new rule.");
+        }
+    }
+
+    /** A sample that this release cannot read is of a type whose change has its own line. */
+    private boolean hasSameKey(String type, List<String> sample, Verdict verdict) {
+        Object command = ReleaseFacts.attempt(() -> codec.decode(ReleaseFacts.valueIn(sample)));
+        String change = command == null ? null : changeOfOwner(command, sample.get(0), sample.get(1));
+        if (command == null || change == null) {
+            return true;
+        }
+        boolean certain = verdict == BREAKING && keyOf(command) != null;
+        report.add(
+                certain ? BREAKING : STEP,
+                "The key of " + type + " changes, because a sample " + change + "." + KEEP_KEYS
+                        + (certain ? "" : " You can deploy it as it is if no real command is affected."));
+        return false;
+    }
+
+    /** Takes a timer that this release can read. Its command must still be for the entity that has scheduled it. */
+    void addTimer(ManagedState.Timer timer) {
+        TimerKey owner = TimerKey.of(timer.key());
+        String change =
+                owner == null ? null : changeOfOwner(codec.decode(timer.command()), owner.kind(), owner.entity());
+        if (change != null) {
+            report.count(
+                    BREAKING,
+                    "The commands of timers have other keys in this release." + KEEP_KEYS,
+                    "The timer " + Printable.quoted(timer.key()) + " " + change + ".");
+        }
+    }
+
+    private @Nullable String changeOfOwner(Object command, String kind, String key) {
+        Kind now = kinds.ofCommand(command);
+        String keyNow = keyOf(command);
+        return now == null || (now.name().equals(kind) && key.equals(keyNow))
+                ? null
+                : "was for " + entity(kind, key) + ", and is now for "
+                        + (keyNow == null ? "no valid key" : entity(now.name(), keyNow));
+    }
+
+    private @Nullable String keyOf(Object command) {
+        return ReleaseFacts.attempt(() -> schema.keyOf(command));
+    }
+
+    private static String entity(String kind, String key) {
+        return Printable.quoted(key) + " of the " + StoredRelations.label("/" + kind);
+    }
+
+    private void compareReplies() {
+        Map<String, List<String>> commands = after.about(Topic.COMMAND);
+        before.about(Topic.COMMAND).forEach((command, former) -> {
+            List<String> now = commands.getOrDefault(command, former);
+            if (!former.get(0).equals(now.get(0))) {
+                report.add(
+                        STEP,
+                        "The reply of " + command + " changes from " + former.get(0) + " to " + now.get(0) + "."
+                                + KEEP_REPLY);
+            }
+            if (!former.get(1).equals(now.get(1))) {
+                report.add(
+                        STEP,
+                        "The rejection of " + command + " changes from " + rejection(former) + " to " + rejection(now)
+                                + "." + KEEP_REPLY);
+            }
+        });
+    }
+
+    private static String rejection(List<String> command) {
+        return command.get(1).isEmpty() ? "a plain reason" : command.get(1);
+    }
+
+    /** A command that the stored schema has cannot have had a reply of a type that it lacks. */
+    private void inferReplies() {
+        Map<String, String> known = stored == null ? Map.of() : stored.shapes();
+        after.about(Topic.COMMAND).forEach((command, types) -> {
+            if (known.containsKey(command)) {
+                types.stream()
+                        .flatMap(type -> Stream.of(type.split("[<>,\\[\\]]", -1)))
+                        .filter(type -> codec.typeShapes().containsKey(type) && !known.containsKey(type))
+                        .forEach(type -> report.add(
+                                STEP,
+                                "The reply or rejection of " + command + " changes to the new type " + type + "."
+                                        + KEEP_REPLY));
+            }
+        });
+    }
+
+    /** A type that is itself new or removed has its own line. */
+    private void compareUses(Topic topic, String use) {
+        Map<String, List<String>> former = before.about(topic);
+        Map<String, List<String>> now = after.about(topic);
+        Objects.requireNonNull(stored).shapes().keySet().stream()
+                .filter(codec.typeShapes()::containsKey)
+                .forEach(type -> {
+                    if (now.containsKey(type) && !former.containsKey(type)) {
+                        report.endsRollbackOnceUsed(type + " as " + use);
+                    } else if (former.containsKey(type) && !now.containsKey(type)) {
+                        report.addReversible(
+                                STEP, "The type " + type + " is no longer " + use + "." + TypeChanges.RETIRE);
+                    }
+                });
+    }
+}
