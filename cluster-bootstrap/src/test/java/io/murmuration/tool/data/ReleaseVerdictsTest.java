@@ -161,22 +161,30 @@ final class ReleaseVerdictsTest extends DataFiles {
 
     record Run(String id) implements Job, Command<Void> {}
 
+    record Count(String id) implements Job, Command<Long> {}
+
     record Repair(String id) implements Job, Command<Page> {}
 
     @Test
     void aRetiredCommandIsNotBreakingAndNeedsNoSnapshot() throws IOException {
         var former = Entities.startingFrom(new Clock(0), Job.class, Job::id)
                 .on(Run.class, (clock, run, meta) -> Applied.of(clock))
+                .on(Count.class, (clock, count, meta) -> Applied.of(clock, 1L))
                 .on(Repair.class, (clock, repair, meta) -> Applied.of(clock, new Page("done")));
         FoldedService service =
                 new FoldedService(new Application(former.build(), LOADER, SYSTEM), layout(0), new Random(1));
         service.ask(0, "once", new Repair("a"));
+        service.ask(0, "twice", new Count("a"));
         ReleaseReport report = check(
                 Entities.startingFrom(new Clock(0), Run.class, Run::id)
                         .on(Run.class, (clock, run, meta) -> Applied.of(clock))
                         .build(),
                 service.backUp(next()));
-        assertLines(report, "needs a step: .*Page is removed", "needs a step: .*Repair is removed");
+        assertLines(
+                report,
+                "needs a step: .*Page is removed",
+                "needs a step: .*Count is removed",
+                "needs a step: .*Repair is removed");
         assertThat(report.lines().toString()).doesNotContain("snapshot");
         assertThat(report.rollback().outlook()).isEqualTo(Outlook.POSSIBLE);
     }

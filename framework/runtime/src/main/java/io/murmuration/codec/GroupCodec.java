@@ -450,8 +450,9 @@ public class GroupCodec implements Codec {
         boolean retyped = retired.anyCommandHasNewReply(earlier);
         Set<String> own = manifests.announced();
         return reply -> !retyped
-                && reply.serializer() == CborSerializer.IDENTIFIER
-                && !own.contains(Manifest.parse(typeOf(reply.manifest())).type());
+                && (reply.serializer() == CborSerializer.IDENTIFIER
+                        ? !own.contains(Manifest.parse(typeOf(reply.manifest())).type())
+                        : RetiredReplies.isScalar(reply) && !knows(reply));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.murmuration.codec;
 import com.fasterxml.jackson.databind.JavaType;
 import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Rejects;
 import java.lang.reflect.Modifier;
@@ -17,6 +18,13 @@ import java.util.stream.Stream;
  * @param described the application's stored classes
  */
 record RetiredReplies(CborSerializer cbor, GroupTypes types, Set<Class<?>> described) {
+
+    /** Pekko's serializers for byte arrays, longs, integers, strings and booleans, which no alias can concern. */
+    private static final Set<Integer> SCALARS = Set.of(4, 18, 19, 20, 35);
+
+    static boolean isScalar(Encoded reply) {
+        return SCALARS.contains(reply.serializer());
+    }
 
     /** {@code earlier} tests whether a previous release had a class, by its stored name. */
     boolean anyCommandHasNewReply(Predicate<String> earlier) {

@@ -103,7 +103,7 @@ record BackupScan(
 
     /** Entities can retire a command. No retry then receives its reply, so the release need not know that type. */
     private void keptReply(ManagedState.Key key, Encoded reply) {
-        boolean known = meanings == null || release.codec().knows(reply);
+        boolean known = meanings == null || !meanings.isOfRetiredCommand(reply);
         Object value = known ? decoded(reply, "replies of idempotency keys", key.key()) : null;
         if (meanings != null && !meanings.knowsReplies() && (!known || (value != null && !meanings.isAnswer(value)))) {
             release.report()

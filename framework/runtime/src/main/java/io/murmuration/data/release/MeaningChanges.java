@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.codec.ReleaseFacts;
 import io.murmuration.codec.ReleaseFacts.Topic;
+import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.text.Printable;
@@ -25,6 +27,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +55,7 @@ final class MeaningChanges {
     private final ReleaseFacts before;
     private final ReleaseFacts after;
     private final List<Class<?>> answers;
+    private final Predicate<Encoded> retired;
 
     MeaningChanges(ReleaseCheck release, @Nullable StoredSchema stored) {
         this.report = release.report();
@@ -62,6 +66,7 @@ final class MeaningChanges {
         this.stored = stored;
         this.before = ReleaseFacts.in(stored);
         this.after = ReleaseFacts.of(release.machine(), codec);
+        this.retired = UnreadableValues.retiredReplies(stored, codec);
         this.answers = release.machine().commands().stream()
                 .map(TypeFactory.defaultInstance()::constructType)
                 .flatMap(command -> Stream.of(Command.class, Rejects.class)
@@ -104,6 +109,11 @@ final class MeaningChanges {
     /** Whether the types of replies were compared command by command. */
     boolean knowsReplies() {
         return !before.about(Topic.COMMAND).isEmpty();
+    }
+
+    /** Whether a node ignores a kept reply, because no retry can receive it. */
+    boolean isOfRetiredCommand(Encoded reply) {
+        return retired.test(reply);
     }
 
     /** Whether any command declares the type of a value as its reply or its rejection. */
