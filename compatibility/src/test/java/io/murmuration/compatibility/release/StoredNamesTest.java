@@ -3,6 +3,7 @@ package io.murmuration.compatibility.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.PartNames;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -72,12 +73,14 @@ final class StoredNamesTest {
         Map<String, Set<String>> parts = new TreeMap<>();
         for (StateMachine<?> machine : List.of(shard, PlacementMachine.MACHINE)) {
             Codec codec = ProductionCodec.of(machine);
-            Stream.concat(codec.types().stream(), codec.typeParts().stream()).forEach(announced -> {
-                String[] halves = announced.split("#", 2);
-                namesIn(halves[0])
-                        .forEach(type -> parts.computeIfAbsent(type, any -> new TreeSet<>())
-                                .add(halves.length > 1 ? halves[1] : ""));
-            });
+            Stream.concat(codec.types().stream(), codec.typeParts().stream())
+                    .filter(name -> !PartNames.isForm(name))
+                    .forEach(announced -> {
+                        String[] halves = announced.split("#", 2);
+                        namesIn(halves[0])
+                                .forEach(type -> parts.computeIfAbsent(type, any -> new TreeSet<>())
+                                        .add(halves.length > 1 ? halves[1] : ""));
+                    });
         }
         requirePinned(
                 "encoded",

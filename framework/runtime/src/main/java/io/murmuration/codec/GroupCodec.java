@@ -461,6 +461,11 @@ public class GroupCodec implements Codec {
     }
 
     @Override
+    public Set<String> partsOfRows(String table) {
+        return Set.copyOf(typeParts.ofRows(table));
+    }
+
+    @Override
     public String storedName(Class<?> type) {
         return cbor.aliases().stored(type);
     }
@@ -515,8 +520,23 @@ public class GroupCodec implements Codec {
             return own;
         }
         Set<String> needed = Manifests.needed(typeOf(command.manifest()));
-        typeParts.collect(decode(command), needed);
+        Object value = decode(command);
+        typeParts.collect(value, needed);
+        if (needed.stream().anyMatch(FieldTypes::mayBeWidened) && !isWrittenAlike(value, command)) {
+            needed.removeIf(FieldTypes::mayBeWidened);
+        }
         return needed;
+    }
+
+    /** It compares lengths, because the order of a set's elements may differ. */
+    private boolean isWrittenAlike(Object value, Encoded encoded) {
+        try {
+            CborMapping form = formOf(encoded.manifest());
+            return checked(value, true, form::type).encoded().bytes().length == encoded.bytes().length
+                    || checked(value, false, form::type).encoded().bytes().length == encoded.bytes().length;
+        } catch (CodecException unwritable) {
+            return true;
+        }
     }
 
     @Override

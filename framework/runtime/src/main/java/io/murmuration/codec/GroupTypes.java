@@ -80,6 +80,10 @@ final class GroupTypes {
 
     private final Set<String> tables = new LinkedHashSet<>();
     private boolean entities;
+
+    /** The types of rows, by the stored names of their tables. */
+    final Map<String, JavaType> rows = new LinkedHashMap<>();
+
     final CarrierTypes carriers = new CarrierTypes();
 
     private GroupTypes(TypeFactory factory, SerializerBindings bindings) {
@@ -121,6 +125,7 @@ final class GroupTypes {
         kinds.all().stream().skip(1).forEach(kind -> addState(SealedTypes.classOf(kind.initial()), kind.initial()));
         kinds.rowTypes().forEach((table, type) -> {
             tables.add(kinds.storedName(table));
+            rows.put(kinds.storedName(table), factory.constructType(type));
             add(factory.constructType(type), "the row of the table " + table);
             states.add(factory.constructType(type));
         });

@@ -3,8 +3,11 @@ package io.murmuration.codec;
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import com.fasterxml.jackson.databind.type.TypeBindings;
+import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.actor.cbor.Aliases;
 import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.actor.cbor.RoundTrip;
@@ -27,12 +30,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Names the parts of types that another version of the application may lack; see {@link Codec#typeParts}. */
 final class TypeParts {
+
+    /** How deep the contents of two classes with different names are compared. Types may be recursive. */
+    private static final int CONTENTS_DEPTH = 3;
+
+    /** The application's classes are compared by their manifests, which those of the JDK may not have. */
+    private static final FieldTypes ROWS =
+            new FieldTypes(type -> InstanceFields.isJdk(type) ? type.getSimpleName() : "record");
 
     private final Aliases aliases;
     private final Set<Class<?>> types;
@@ -44,6 +57,12 @@ final class TypeParts {
     private final Map<Class<?>, String> fingerprints = new HashMap<>();
     private final Set<String> plain = new HashSet<>();
     private final Set<String> tables;
+    private final Map<String, JavaType> rows;
+    private final FieldTypes forms = new FieldTypes(this::formOf);
+    private final Map<Class<?>, String> classForms = new ConcurrentHashMap<>();
+
+    /** The types of the fields that members compare. Those of a library change with its version. */
+    private final Map<Class<?>, Map<String, JavaType>> fieldTypes = new HashMap<>();
 
     /**
      * A migration may rename the parts of any type within its class, and still reads the former ones. Such a type
@@ -51,6 +70,7 @@ final class TypeParts {
      */
     TypeParts(CborSerializer cbor, Set<Class<?>> types, GroupTypes group, TypeShapes shapes) {
         this.tables = group.tables();
+        this.rows = group.rows;
         this.aliases = cbor.aliases();
         this.types = types;
         this.dataClasses =
@@ -68,6 +88,13 @@ final class TypeParts {
                     .distinct()
                     .forEach(type -> prefixes.computeIfPresent(type, (any, prefix) -> prefix + version));
         }
+        for (Class<?> type : shapes.described()) {
+            if (types.contains(type)
+                    && (type.isRecord() || dataClasses.contains(type))
+                    && !hasJacksonAnnotations(type)) {
+                fieldTypes.put(type, typesOfFields(cbor.mapper().constructType(type)));
+            }
+        }
         for (Class<?> type : group.hasEntities() ? shapes.described() : Set.<Class<?>>of()) {
             boolean visible =
                     !group.isWithinBound(type) && (type.isRecord() || type.isEnum() || dataClasses.contains(type));
@@ -83,6 +110,56 @@ final class TypeParts {
                 plain.add(fingerprint);
             }
         }
+    }
+
+    private static Map<String, JavaType> typesOfFields(JavaType owner) {
+        Map<String, JavaType> found = new HashMap<>();
+        for (Field field : fieldsOf(owner.getRawClass())) {
+            TypeBindings bindings =
+                    owner.findSuperType(field.getDeclaringClass()).getBindings();
+            found.put(
+                    field.getName(), TypeFactory.defaultInstance().resolveMemberType(field.getGenericType(), bindings));
+        }
+        return found;
+    }
+
+    private static List<Field> fieldsOf(Class<?> type) {
+        DataClass data = DataClass.of(type);
+        return data == null ? InstanceFields.of(type).readable() : data.fields();
+    }
+
+    /** The bytes do not name a field's class, so one of another name reads them if it has the same contents. */
+    private @Nullable String formOf(Class<?> type) {
+        return !prefixOf(type).equals(aliases.stored(type))
+                ? null
+                : classForms.computeIfAbsent(
+                        type,
+                        any -> aliases.memberNames(type).get(0) + "|"
+                                + Integer.toHexString(contentsOf(type, 0).hashCode()));
+    }
+
+    private String contentsOf(Class<?> type, int depth) {
+        if (depth == CONTENTS_DEPTH) {
+            return "";
+        }
+        Map<String, String> parts = new TreeMap<>();
+        if (type.isEnum()) {
+            Aliases.partsOf(type).forEach(constant -> parts.put(aliases.stored(type, constant), ""));
+        } else if (SealedTypes.isFamily(type) && !InstanceFields.isJdk(type)) {
+            SealedTypes.members(type)
+                    .forEach(member -> parts.put(aliases.memberNames(member).get(0), ""));
+        } else if (fieldTypes.containsKey(type)) {
+            FieldTypes nested =
+                    new FieldTypes(inner -> contentsOf(inner, depth + 1).hashCode() + "");
+            fieldTypes.get(type).forEach((field, declared) -> {
+                Set<String> names = new TreeSet<>();
+                nested.declare("", declared, names);
+                parts.put(aliases.stored(type, field), names.toString());
+            });
+        } else {
+            return aliases.memberNames(type).get(0);
+        }
+        return parts.toString();
     }
 
     /** The cause may also be a supertype, a mix-in or the mapper's configuration. */
@@ -121,7 +198,7 @@ final class TypeParts {
         });
     }
 
-    /** The constants, permitted classes and components of the types, with their aliases. */
+    /** The constants, permitted classes and components of the types, with their aliases and their forms. */
     Set<String> declared() {
         Set<String> parts = new HashSet<>();
         for (Class<?> type : types) {
@@ -138,8 +215,21 @@ final class TypeParts {
             }
             parts.add(name(type, ""));
             names.forEach(part -> parts.add(name(type, part)));
+            fieldTypes
+                    .getOrDefault(type, Map.of())
+                    .forEach((field, declared) -> aliases.names(type, field)
+                            .forEach(part -> forms.declare(name(type, part), declared, parts)));
         }
+        rows.forEach((table, type) -> ROWS.declare(placeOfRows(table), type, parts));
         return Set.copyOf(parts);
+    }
+
+    List<String> ofRows(String table) {
+        return rows.containsKey(table) ? ROWS.ownForm(placeOfRows(table), rows.get(table)) : List.of();
+    }
+
+    private static String placeOfRows(String table) {
+        return StoredRelations.label(table) + Codec.PART_SEPARATOR + "row";
     }
 
     private static boolean isWrittenByFields(CborSerializer cbor, Class<?> type) {
@@ -186,11 +276,15 @@ final class TypeParts {
                 into.add(name(type, aliases.stored(type, constant.name())));
                 return;
             }
-            DataClass data = DataClass.of(type);
-            for (Field field : data == null ? InstanceFields.of(type).readable() : data.fields()) {
+            for (Field field : fieldsOf(type)) {
                 Object component = InstanceFields.read(field, value);
+                String part = name(type, aliases.stored(type, field.getName()));
+                JavaType declared = fieldTypes.getOrDefault(type, Map.of()).get(field.getName());
+                if (declared != null) {
+                    forms.collect(part, declared, component, into);
+                }
                 if (!RoundTrip.isEmptyOptional(component)) {
-                    into.add(name(type, aliases.stored(type, field.getName())));
+                    into.add(part);
                     collect(component, into);
                 }
             }

@@ -7,6 +7,7 @@ import io.murmuration.actor.codec.CodecTypes;
 import io.murmuration.actor.replica.DecodeCheck;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.PartNames;
 import io.murmuration.machine.Command;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -54,7 +55,10 @@ class CodecVersionsTest {
         Set<String> parts = codec.partsOf(codec.encodeForLog(command).exact());
         assertThat(Stream.concat(codec.types().stream(), codec.typeParts().stream()))
                 .containsAll(parts);
-        return parts.stream().map(part -> part.substring(part.indexOf('$') + 1)).collect(Collectors.toSet());
+        return parts.stream()
+                .filter(part -> !PartNames.isForm(part))
+                .map(part -> part.substring(part.indexOf('$') + 1))
+                .collect(Collectors.toSet());
     }
 
     @Test

@@ -53,6 +53,12 @@ final class RolloutMutants {
                                 "an old voter gets an entity that it cannot read")
                         .patch(GUARD, "refusal != null || voters().isEmpty()", "true")
                         .caughtByUnitTest(SCENARIOS + "aNewLeaderWaitsForALateAnnouncement"),
+                Mutant.of("fields are compared by names alone", SOURCE, "an old voter cannot read a widened field")
+                        .patch("core/log/PeerTypeSupport.java", "PartHashes.lacking(own, names)", "Set.<String>of()")
+                        .caughtByUnitTest(SCENARIOS + "aLeaderThatHasWidenedAFieldGivesWayOnce"),
+                Mutant.of("leader gives way to a retyped field", SOURCE, "a bad canary leads, or stops all writes")
+                        .patch("core/apply/leader/VoterForms.java", " && !contradictsData(name, types)", "")
+                        .caughtByUnitTest(SCENARIOS + "theReleaseThatFitsTheDataLeadsIfTheTypesOfAFieldAreUnrelated"),
                 Mutant.of("new leader awaits no announcement", SOURCE, "it writes the new form while an old voter runs")
                         .patch(GUARD, "request.voters().incomplete()", "false")
                         .caughtByUnitTest(SCENARIOS + "aNewLeaderWaitsForALateAnnouncement"),

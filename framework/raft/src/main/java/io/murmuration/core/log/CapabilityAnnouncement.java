@@ -36,13 +36,11 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
 
     private static final Pattern VERSION_NAME = Pattern.compile(VERSION + "[0-9]{1,10}");
 
-    /** This node's announcement. Type parts are left out if they would not fit into a message. */
+    /** This node's announcement. If it would not fit into a message, all type parts are hashed, or else left out. */
     static CapabilityAnnouncement of(LogSettings settings) {
-        Set<String> names = new HashSet<>(settings.types());
-        names.addAll(settings.capabilities().typeParts());
-        boolean fits = !settings.types().isEmpty() && LogSettings.fitsIntoMessage(names);
         return new CapabilityAnnouncement(
-                fits ? names : settings.types(),
+                PartHashes.announcementOf(
+                        settings.types(), settings.capabilities().typeParts()),
                 settings.capabilities().featureLevel(),
                 settings.capabilities().machineVersion(),
                 settings.capabilities().sharedSettings());

@@ -3,10 +3,12 @@ package io.murmuration.core.log;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.PartNames;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
 import io.murmuration.core.model.VoterTypes;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,15 +27,18 @@ final class PeerTypeSupport {
     private final Map<Peer, Set<String>> lacking = new HashMap<>();
 
     PeerTypeSupport(LogSettings settings) {
-        this.own = CapabilityAnnouncement.of(settings).names();
+        this.own = new HashSet<>(settings.types());
+        if (!own.isEmpty()) {
+            own.addAll(settings.capabilities().typeParts());
+        }
         this.partsOf = settings.capabilities().partsOf();
     }
 
     /** A member has announced the names that its version knows. */
     void onAnnouncement(Peer peer, Set<String> names) {
-        Set<String> lacks = new TreeSet<>();
+        Set<String> lacks = new TreeSet<>(PartHashes.lacking(own, names));
         for (String name : own) {
-            if (!names.contains(name) && lists(names, name)) {
+            if (!names.contains(name) && !PartNames.isForm(name) && lists(names, name)) {
                 lacks.add(name);
             }
         }
@@ -77,6 +82,10 @@ final class PeerTypeSupport {
         // Another fingerprint may as well be a newer one.
         Predicate<Peer> able =
                 peer -> used.stream().filter(lackedBy(peer)::contains).allMatch(VoterTypes::isFingerprint);
-        return Quorum.reached(members, able) && members.everyone().allMatch(able.or(responsive.negate()));
+        // If neither release reads the other's field, no order of deployment helps, so the majority decides.
+        Predicate<Peer> conflicting = peer -> used.stream()
+                .anyMatch(name -> lackedBy(peer).contains(name) && PartNames.conflicts(name, lackedBy(peer)));
+        return Quorum.reached(members, able)
+                && members.everyone().allMatch(able.or(conflicting).or(responsive.negate()));
     }
 }

@@ -168,11 +168,21 @@ public interface Codec {
     /**
      * Returns the parts of this version's commands that another version may lack: enum constants, members of sealed
      * types and record components, as {@code Type#part}. Each type whose parts are listed also appears as
-     * {@code Type#}.
+     * {@code Type#}. They include the forms that each field reads; see {@link PartNames}.
      *
      * @return the names of the parts
      */
     default Set<String> typeParts() {
+        return Set.of();
+    }
+
+    /**
+     * Returns the form of a table's rows in this version.
+     *
+     * @param table the table's stored name
+     * @return names from {@link #typeParts}; empty if there is no such table
+     */
+    default Set<String> partsOfRows(String table) {
         return Set.of();
     }
 

@@ -246,7 +246,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 machine.blueprint().codec().types(),
                 new Capabilities(
                         environment.featureLevel(node),
-                        Set.of(),
+                        machine.blueprint().codec().typeParts(),
                         codec::featureLevel,
                         codec::partsOf,
                         Map.of(),

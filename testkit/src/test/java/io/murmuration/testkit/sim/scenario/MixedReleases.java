@@ -14,6 +14,7 @@ import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.PartNames;
 import io.murmuration.core.model.ReleaseFit;
 import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.machine.Command;
@@ -120,7 +121,13 @@ final class MixedReleases extends EngineGroup {
         @Override
         public Set<String> types() {
             return Stream.concat(release.types().stream(), typeFingerprints().stream())
+                    .filter(name -> !PartNames.isForm(name))
                     .collect(Collectors.toSet());
+        }
+
+        @Override
+        public Set<String> typeParts() {
+            return release.types().stream().filter(PartNames::isForm).collect(Collectors.toSet());
         }
 
         @Override

@@ -27,6 +27,7 @@ import io.murmuration.testkit.sim.scenario.MixedReleases.Release;
 import io.murmuration.testkit.sim.scenario.MixedReleases.Typed;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -145,6 +146,45 @@ final class RollingDeploymentTest {
         add();
         deploy(next, third);
         assertThat(countOn(third)).isEqualTo(new Count(3, place == Place.ENTITY ? "New" : BASE));
+    }
+
+    /** A release whose only field reads these forms, and is written in the last one. */
+    private static Release withField(String... forms) {
+        String own = "Count#value:" + forms[forms.length - 1];
+        Set<String> names = new HashSet<>(Set.of(BASE, "table notes", "Count#", "Count#value"));
+        Stream.of(forms).forEach(form -> names.add("Count#value:" + form));
+        String fingerprint = TypeFingerprint.of("Count", own, List.of("value")).text();
+        return new Release(writing(own).machine(), names, fingerprint, "");
+    }
+
+    @Test
+    void aLeaderThatHasWidenedAFieldGivesWayOnce() {
+        begin(withField("long"), withField("long", "BigDecimal"));
+        add();
+        SimNode old = group.leader();
+        add();
+        assertThat(group.leader()).isEqualTo(old).isNotEqualTo(first);
+        assertThat(countOn(third)).isEqualTo(new Count(2, "Count#value:long"));
+    }
+
+    @Test
+    void theReleaseThatFitsTheDataLeadsIfTheTypesOfAFieldAreUnrelated() {
+        Release old = withField("long");
+        Release canary = withField("String");
+        group = new MixedReleases(old, canary);
+        first = group.node("n1");
+        third = group.node("n3");
+        lead(third);
+        add();
+        deploy(canary, first);
+        add();
+        assertThat(group.leader()).isEqualTo(third);
+
+        lead(first);
+        add();
+        add();
+        assertThat(group.leader()).isNotEqualTo(first);
+        assertThat(countOn(third)).isEqualTo(new Count(4, "Count#value:long"));
     }
 
     @Test

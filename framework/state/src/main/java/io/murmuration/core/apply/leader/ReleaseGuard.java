@@ -166,6 +166,10 @@ record ReleaseGuard(AppliedState<?> state, DryRun request, BiPredicate<String, S
         Set<String> used = partsOf(Stream.concat(
                 valuesIn(change.valueEdits().map(edit -> Objects.requireNonNull(edit.value()))), change.messages()));
         used.addAll(partsOfWrappers(change));
+        change.valueEdits()
+                .filter(edit -> Objects.requireNonNull(edit.value()).length > 0)
+                .forEach(
+                        edit -> used.addAll(state.blueprint().codec().partsOfRows(StoredRelations.nameOf(edit.key()))));
         Set<String> consumed = new HashSet<>(ofTimer);
         if (next.effect() != null) {
             // The entry holds the handler's result, which watchers decode. An old leader runs its own handler.

@@ -1,8 +1,10 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.PartNames;
 import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.VoterTypes.Voter;
+import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.internal.TypeHistory;
 import java.util.ArrayList;
@@ -29,18 +31,26 @@ record VoterForms(Voter voter) {
     /** Whether the group may adopt a form of the leader. */
     boolean reads(TypeFingerprint form) {
         return (!voter.lacks().contains(form.text()) || succeeds(form.text()))
-                && (!hasPartOf(form, voter.lacks()) || keeps(form));
+                && (!hasPartOf(form, voter.lacks()) || keeps(form))
+                && voter.lacks().stream().filter(PartNames::isForm).noneMatch(name -> hasPartOf(form, Set.of(name)));
     }
 
     /** The names that a result uses and it lacks, and the unadopted plain forms whose fields it could ignore. */
     Stream<String> missing(Set<String> used, TypeHistory.Standing types) {
         return Stream.concat(
-                voter.lacks().stream().filter(used::contains),
+                voter.lacks().stream().filter(name -> used.contains(name) && !contradictsData(name, types)),
                 types.unknown().stream()
                         .filter(form -> voter.lacks().contains(form.type() + Codec.PART_SEPARATOR)
                                 && hasPartOf(form, used)
                                 && !keeps(form))
                         .map(TypeFingerprint::text));
+    }
+
+    /** Whether it has given a field an unrelated type, while the group's values have the leader's. */
+    private boolean contradictsData(String name, TypeHistory.Standing types) {
+        return PartNames.conflicts(name, voter.lacks())
+                && !name.startsWith(StoredRelations.label("")) // The history has no types of rows.
+                && types.unadopted().noneMatch(form -> hasPartOf(form, Set.of(name)));
     }
 
     static boolean hasPartOf(TypeFingerprint form, Set<String> names) {
