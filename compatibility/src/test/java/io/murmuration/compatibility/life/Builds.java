@@ -19,7 +19,7 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /** Compiles releases. Those with the same sources share their classes. Thread-safe. */
-final class Builds implements AutoCloseable {
+public final class Builds implements AutoCloseable {
     record Build(Path classes, ClassLoader loader, Application application, String configuration) {}
 
     private final JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
@@ -29,7 +29,7 @@ final class Builds implements AutoCloseable {
     private final Map<Sources, Build> built = new HashMap<>();
     private final Path directory;
 
-    Builds(Path directory) {
+    public Builds(Path directory) {
         this.directory = directory;
     }
 
@@ -53,23 +53,29 @@ final class Builds implements AutoCloseable {
 
     private Build compile(Sources sources) {
         try {
-            Path classes = Files.createTempDirectory(directory, "classes");
-            List<Path> written = new ArrayList<>();
-            for (var file : sources.files().entrySet()) {
-                written.add(Files.writeString(classes.resolve(file.getKey() + ".java"), file.getValue()));
-            }
-            StringWriter errors = new StringWriter();
-            List<String> options = List.of("-proc:none", "-parameters", "-d", classes.toString());
-            boolean compiles = compiler.getTask(
-                            errors, files, null, options, null, files.getJavaFileObjectsFromPaths(written))
-                    .call();
-            assertThat(compiles).as("%s", errors).isTrue();
+            Path classes = compile(sources.files());
             ClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, Builds.class.getClassLoader());
             Object shop = loader.loadClass(sources.mainClass()).getConstructor().newInstance();
             return new Build(classes, loader, (Application) shop, sources.configuration());
         } catch (IOException | ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Compiles sources, given by their simple names, into a new directory. */
+    public synchronized Path compile(Map<String, String> sources) throws IOException {
+        Path classes = Files.createTempDirectory(directory, "classes");
+        List<Path> written = new ArrayList<>();
+        for (var file : sources.entrySet()) {
+            written.add(Files.writeString(classes.resolve(file.getKey() + ".java"), file.getValue()));
+        }
+        StringWriter errors = new StringWriter();
+        List<String> options = List.of("-proc:none", "-parameters", "-d", classes.toString());
+        boolean compiles = compiler.getTask(
+                        errors, files, null, options, null, files.getJavaFileObjectsFromPaths(written))
+                .call();
+        assertThat(compiles).as("%s", errors).isTrue();
+        return classes;
     }
 
     @Override

@@ -4,7 +4,6 @@ import static io.murmuration.compatibility.life.Waits.TIMEOUT;
 import static io.murmuration.compatibility.life.Waits.join;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.Finding;
 import io.murmuration.Murmuration;
@@ -32,7 +31,7 @@ final class Node {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     final String name;
-    private final Config settings;
+    private final Hosts.Host host;
     private final Builds builds;
     private final Targets targets;
 
@@ -44,9 +43,9 @@ final class Node {
     private Projection history;
     private HttpServer api;
 
-    Node(String name, Config settings, Builds builds, Targets targets) {
-        this.name = name;
-        this.settings = settings;
+    Node(Hosts.Host host, Builds builds, Targets targets) {
+        this.name = host.name();
+        this.host = host;
         this.builds = builds;
         this.targets = targets;
     }
@@ -60,7 +59,7 @@ final class Node {
             join(Sharding.get(process.system()).stop(Application.NAME));
         } else {
             join(stop());
-            process = launch(wanted, directory);
+            process = host.launch(wanted.loader(), wanted.configuration(), directory);
         }
         build = wanted;
         service = process.start(application().service(next));
@@ -83,19 +82,6 @@ final class Node {
         if (process != null) {
             report.close();
             history.close();
-        }
-    }
-
-    private MurmurationNode launch(Builds.Build wanted, Path directory) {
-        Config config = ConfigFactory.parseMap(Map.of("murmuration.data-dir", directory.toString()))
-                .withFallback(ConfigFactory.parseString(wanted.configuration()))
-                .withFallback(settings);
-        ClassLoader own = Thread.currentThread().getContextClassLoader();
-        Thread.currentThread().setContextClassLoader(wanted.loader());
-        try {
-            return MurmurationNode.start(config, System.err::println);
-        } finally {
-            Thread.currentThread().setContextClassLoader(own);
         }
     }
 
@@ -148,7 +134,7 @@ final class Node {
     }
 
     String url() {
-        return "http://127.0.0.1:" + settings.getInt("pekko.management.http.port");
+        return host.url();
     }
 
     <R> R query(Query<R> query) {

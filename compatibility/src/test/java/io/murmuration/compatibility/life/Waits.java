@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ThrowingRunnable;
 
 /** Waits in the calling thread. Only a failing test reaches the time limit. */
-final class Waits {
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
+public final class Waits {
+    public static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("life.patience", 120));
 
     private Waits() {}
 
     /** Throws the framework's own exception if the stage fails with one. */
-    static <T> T join(CompletionStage<T> stage) {
+    public static <T> T join(CompletionStage<T> stage) {
         try {
             return stage.toCompletableFuture()
                     .orTimeout(2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS)
@@ -27,7 +27,7 @@ final class Waits {
     }
 
     /** Repeats the assertions until they hold. Any other exception, such as a {@link WrongAnswer}, ends the wait. */
-    static void eventually(ThrowingRunnable assertions) {
+    public static void eventually(ThrowingRunnable assertions) {
         await().atMost(TIMEOUT)
                 .pollInSameThread()
                 .dontCatchUncaughtExceptions()
