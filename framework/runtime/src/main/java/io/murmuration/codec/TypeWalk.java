@@ -154,7 +154,8 @@ final class TypeWalk {
             if (context.getFactory().findTypeDeserializer(context.getConfig(), type) != null) {
                 return true;
             }
-            JsonDeserializer<?> found = context.findNonContextualValueDeserializer(type);
+            JsonDeserializer<?> found =
+                    TaggedEncodingModule.unchecked(context.findNonContextualValueDeserializer(type));
             return type.getRawClass().isRecord() && !(found instanceof BeanDeserializerBase);
         } catch (JsonMappingException | IllegalArgumentException e) {
             return false;
@@ -164,7 +165,8 @@ final class TypeWalk {
     private JsonDeserializer<?> mustBeKnown(String where, JavaType type) {
         try {
             mapper.getSerializerProviderInstance().findTypedValueSerializer(type, false, null);
-            JsonDeserializer<?> found = context.findContextualValueDeserializer(type, null);
+            JsonDeserializer<?> found =
+                    TaggedEncodingModule.unchecked(context.findContextualValueDeserializer(type, null));
             if (found instanceof AbstractDeserializer && !isCustomized(type)) {
                 throw unusable(
                         where,

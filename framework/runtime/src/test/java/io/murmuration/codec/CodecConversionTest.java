@@ -3,8 +3,12 @@ package io.murmuration.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.databind.type.TypeFactory;
@@ -22,6 +26,9 @@ import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.util.Comparator;
 import java.util.Date;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +48,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.pcollections.PMap;
+import org.pcollections.PSet;
 import org.pcollections.TreePMap;
 
 /** Stored bytes are never converted to a changed type with a loss or a guess. */
@@ -92,6 +101,10 @@ class CodecConversionTest {
                 Arguments.of(5, Duration.class),
                 Arguments.of("007", Long.class),
                 Arguments.of("", Long.class),
+                Arguments.of("1", DayOfWeek.class),
+                Arguments.of(" MONDAY", DayOfWeek.class),
+                Arguments.of("", LocalDate.class),
+                Arguments.of("", Character.class),
                 Arguments.of("true", Boolean.class),
                 Arguments.of("abcd", byte[].class),
                 Arguments.of(true, String.class),
@@ -123,6 +136,48 @@ class CodecConversionTest {
         assertThatThrownBy(() -> readAs(2.5, Optional.class, Long.class)).hasMessageContaining("/amount");
         assertThatThrownBy(() -> readAs(List.of("a", "a"), Set.class, String.class))
                 .hasMessageContaining("duplicates");
+    }
+
+    enum Source {
+        @JsonAlias("VOUCHER")
+        GIFT
+    }
+
+    record Name(String text) {
+        Name {
+            text = text.strip();
+        }
+    }
+
+    @SuppressWarnings("serial") // never serialized
+    static final class Names extends HashSet<Name> {}
+
+    @Test
+    void refusesKeysAndElementsThatBecomeEqual() throws IOException {
+        List<?> names = List.of(Map.of("text", "a"), Map.of("text", "a "));
+        for (Class<?> map : List.of(Map.class, EnumMap.class, TreeMap.class, PMap.class, TreePMap.class)) {
+            assertThatThrownBy(() -> readAs(Map.of("GIFT", 1, "VOUCHER", 2), map, Source.class, Long.class))
+                    .hasMessageContainingAll("/amount", "duplicates");
+            assertThat(readAs(Map.of("VOUCHER", 2), map, Source.class, Long.class))
+                    .isEqualTo(Map.of(Source.GIFT, 2L));
+        }
+        for (Class<?> set : List.of(Set.class, LinkedHashSet.class, PSet.class)) {
+            assertThatThrownBy(() -> readAs(names, set, Name.class)).hasMessageContaining("duplicates");
+            assertThat(readAs(names.subList(0, 1), set, Name.class)).isEqualTo(Set.of(new Name("a")));
+        }
+        assertThatThrownBy(() -> readAs(names, Names.class)).hasMessageContaining("duplicates");
+        assertThatThrownBy(() -> readAs(List.of("GIFT", "VOUCHER"), EnumSet.class, Source.class))
+                .hasMessageContaining("duplicates");
+    }
+
+    record Credit(@JsonAlias("voucher") long gift, Optional<Credit> rest) {}
+
+    @Test
+    void refusesTwoStoredFieldsForOneComponent() throws IOException {
+        assertThatThrownBy(() -> readAs(Map.of("gift", 1, "voucher", 2), Credit.class))
+                .hasMessageContaining("aliases of one component");
+        assertThat(readAs(Map.of("gift", 1, "rest", Map.of("voucher", 2)), Credit.class))
+                .isEqualTo(new Credit(1, Optional.of(new Credit(2, Optional.empty()))));
     }
 
     @Test
@@ -166,6 +221,21 @@ class CodecConversionTest {
     void readsASubclassOfDateAsItAlwaysDid() throws IOException {
         assertThat(readAs(java.sql.Date.valueOf("2024-03-01"), Date.class)).isInstanceOf(Date.class);
         assertThat(readAs(new java.sql.Timestamp(5), Date.class)).isInstanceOf(Date.class);
+    }
+
+    static final class Initial extends JsonSerializer<String> {
+        @Override
+        public void serialize(String text, JsonGenerator out, SerializerProvider provider) throws IOException {
+            out.writeString(text.substring(0, 1));
+        }
+    }
+
+    record Note(@JsonSerialize(using = Initial.class) String text) {}
+
+    @Test
+    void readsASetWhoseElementsAnUnchangedTypeHasWrittenAlike() throws IOException {
+        assertThat(readAs(Set.of(new Note("ax"), new Note("ay")), Set.class, Note.class))
+                .isEqualTo(Set.of(new Note("a")));
     }
 
     record Annotated(

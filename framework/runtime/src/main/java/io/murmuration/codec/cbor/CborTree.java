@@ -8,16 +8,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.BinaryNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.DoubleNode;
+import com.fasterxml.jackson.databind.node.FloatNode;
+import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.AbstractMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +35,39 @@ import org.jspecify.annotations.Nullable;
  * Converts between CBOR and the tree that a migration edits. Unlike Jackson's own conversion, it keeps
  * {@link CborTags}, which stay with a node that is moved or copied, and the exact type and scale of numbers.
  */
-final class CborTree {
+public final class CborTree {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     private CborTree() {}
 
-    private interface Tagged {
+    /** A node that was read from stored data, or is a copy of one. */
+    private interface Stored {}
+
+    private interface Tagged extends Stored {
         int tag();
+    }
+
+    /** False for a node that a migration has built. Booleans and null are shared, and count as stored. */
+    static boolean isStored(JsonNode node) {
+        return node instanceof Stored || node.isBoolean() || node.isNull();
+    }
+
+    /** An equal scalar that does not count as stored. */
+    static JsonNode asBuilt(JsonNode scalar) {
+        if (scalar instanceof TaggedBytes bytes) {
+            return new BinaryNode(bytes.binaryValue());
+        }
+        if (!scalar.isNumber()) {
+            return scalar.isTextual() ? new TextNode(scalar.textValue()) : scalar;
+        }
+        return switch (scalar.numberType()) {
+            case INT -> NODES.numberNode(scalar.intValue());
+            case LONG -> NODES.numberNode(scalar.longValue());
+            case BIG_INTEGER -> NODES.numberNode(scalar.bigIntegerValue());
+            case FLOAT -> NODES.numberNode(scalar.floatValue());
+            case DOUBLE -> NODES.numberNode(scalar.doubleValue());
+            case BIG_DECIMAL -> new DecimalNode(scalar.decimalValue());
+        };
     }
 
     /** Whether the parser is at an object's start, or inside it after Jackson has consumed a type id. */
@@ -58,7 +93,7 @@ final class CborTree {
             }
             case VALUE_STRING ->
                 tag == CborTags.ESCAPED_TEXT
-                        ? new TextNode(EscapingGenerator.unescape(in.getText()))
+                        ? new TaggedText(CborTags.NONE, EscapingGenerator.unescape(in.getText()))
                         : new TaggedText(tag, in.getText());
             case VALUE_EMBEDDED_OBJECT -> new TaggedBytes(tag, in.getBinaryValue());
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(in);
@@ -86,13 +121,32 @@ final class CborTree {
 
     private static JsonNode number(JsonParser in) throws IOException {
         return switch (in.getNumberType()) {
-            case INT -> NODES.numberNode(in.getIntValue());
-            case LONG -> NODES.numberNode(in.getLongValue());
-            case BIG_INTEGER -> NODES.numberNode(in.getBigIntegerValue());
-            case FLOAT -> NODES.numberNode(in.getFloatValue());
-            case DOUBLE -> NODES.numberNode(in.getDoubleValue());
-            case BIG_DECIMAL -> new DecimalNode(in.getDecimalValue());
+            case INT -> new StoredInt(in.getIntValue());
+            case LONG -> new StoredLong(in.getLongValue());
+            case BIG_INTEGER -> new StoredBigInteger(in.getBigIntegerValue());
+            case FLOAT -> new StoredFloat(in.getFloatValue());
+            case DOUBLE -> new StoredDouble(in.getDoubleValue());
+            case BIG_DECIMAL -> new StoredDecimal(in.getDecimalValue());
         };
+    }
+
+    /** Replaces a value with an empty text. The path has the possible names of a field for each level. */
+    public static byte[] withEmptyText(byte[] bytes, List<List<String>> path, ObjectMapper mapper) throws IOException {
+        JsonNode root;
+        try (JsonParser in = mapper.createParser(bytes)) {
+            root = in.nextToken() == null ? NODES.missingNode() : read(in);
+        }
+        JsonNode node = root;
+        for (int level = 0; level < path.size(); level++) {
+            String name = path.get(level).stream()
+                    .filter(node::has)
+                    .findFirst()
+                    .orElseThrow(() -> new IOException("A field on the path " + path + " is missing."));
+            node = level < path.size() - 1 ? node.path(name) : ((ObjectNode) node).put(name, "");
+        }
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        write(root, mapper, out);
+        return out.toByteArray();
     }
 
     static void write(JsonNode tree, ObjectMapper mapper, OutputStream to) throws IOException {
@@ -131,8 +185,18 @@ final class CborTree {
         private final JsonParser in;
         private @Nullable Map<String, JsonNode> fields;
 
-        LazyFields(JsonParser in) {
+        private final boolean keepsOriginal;
+        private @Nullable JsonNode original;
+
+        LazyFields(JsonParser in, boolean keepsOriginal) {
             this.in = in;
+            this.keepsOriginal = keepsOriginal;
+        }
+
+        /** A copy of the object as it was read, if one is kept. */
+        @Nullable
+        JsonNode original() {
+            return original;
         }
 
         ObjectNode asNode() {
@@ -148,6 +212,7 @@ final class CborTree {
             try {
                 if (fields == null) {
                     fields = fields(in);
+                    original = keepsOriginal ? new TaggedObject(CborTags.NONE, fields).deepCopy() : null;
                 }
                 return fields;
             } catch (IOException e) {
@@ -208,6 +273,48 @@ final class CborTree {
         @Override
         public ArrayNode deepCopy() {
             return new TaggedArray(tag).addAll(super.deepCopy());
+        }
+    }
+
+    @SuppressWarnings("serial") // never serialized
+    private static final class StoredInt extends IntNode implements Stored {
+        StoredInt(int value) {
+            super(value);
+        }
+    }
+
+    @SuppressWarnings("serial") // never serialized
+    private static final class StoredLong extends LongNode implements Stored {
+        StoredLong(long value) {
+            super(value);
+        }
+    }
+
+    @SuppressWarnings("serial") // never serialized
+    private static final class StoredBigInteger extends BigIntegerNode implements Stored {
+        StoredBigInteger(BigInteger value) {
+            super(value);
+        }
+    }
+
+    @SuppressWarnings("serial") // never serialized
+    private static final class StoredFloat extends FloatNode implements Stored {
+        StoredFloat(float value) {
+            super(value);
+        }
+    }
+
+    @SuppressWarnings("serial") // never serialized
+    private static final class StoredDouble extends DoubleNode implements Stored {
+        StoredDouble(double value) {
+            super(value);
+        }
+    }
+
+    @SuppressWarnings("serial") // never serialized
+    private static final class StoredDecimal extends DecimalNode implements Stored {
+        StoredDecimal(BigDecimal value) {
+            super(value);
         }
     }
 

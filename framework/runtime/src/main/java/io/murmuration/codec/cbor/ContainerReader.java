@@ -25,7 +25,6 @@ import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.databind.type.MapType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,7 +34,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,14 +93,17 @@ final class ContainerReader extends JsonDeserializer<Object> implements Contextu
 
     @Override
     public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
-        if (context.getAttribute(MergedEntries.class) instanceof MergedEntries merged
-                && in.currentToken().isStructStart()) {
-            JsonStreamContext source = in.getParsingContext();
-            Object container = read(in, context);
-            merged.check(container, source, context);
-            return container;
+        JsonStreamContext source = in.currentToken().isStructStart() ? in.getParsingContext() : null;
+        boolean tagged = CborTags.isContainer(CborTags.current(in));
+        Object container = read(in, context);
+        if (source != null && LostEntries.hasFewer(container, source)) {
+            if (context.getAttribute(MergedEntries.class) instanceof MergedEntries merged) {
+                merged.report(container, source, context);
+            } else {
+                LostEntries.refuse(declared, property, tagged, in, context);
+            }
         }
-        return read(in, context);
+        return container;
     }
 
     private Object read(JsonParser in, DeserializationContext context) throws IOException {
@@ -161,21 +162,7 @@ final class ContainerReader extends JsonDeserializer<Object> implements Contextu
             reader.deserialize(in, context, LargeContainers.sharingElements(filled, in, context));
             return filled;
         }
-        JsonStreamContext array = in.isExpectedStartArrayToken() ? in.getParsingContext() : null;
-        Object value = reader.deserialize(in, context);
-        if (array != null && value instanceof Set<?> set && set.size() < array.getEntryCount() && hasExactElements()) {
-            ConversionTracker.report(in, context, "a list with duplicates", "a set");
-        }
-        return value;
-    }
-
-    /** Other elements may have become equal by a lossy encoding, in data that must stay readable. */
-    private boolean hasExactElements() {
-        JavaType element = declared.getContentType();
-        return element.isEnumType()
-                || element.hasRawClass(String.class)
-                || element.hasRawClass(UUID.class)
-                || ClassUtil.primitiveType(element.getRawClass()) != null;
+        return reader.deserialize(in, context);
     }
 
     private static boolean fillsDefaultInstance(JsonDeserializer<?> reader) {

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectReader;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -20,15 +19,15 @@ public record MergedEntries(Consumer<JsonPointer> sets) {
         return reader.withAttribute(MergedEntries.class, this);
     }
 
-    /** {@code source} is the array or object that has just been read. */
-    void check(Object container, JsonStreamContext source, DeserializationContext context) throws JsonMappingException {
-        if (container instanceof Map<?, ?> map && map.size() < source.getEntryCount()) {
+    /** {@code source} is the array or object that has just been read, and has more entries. */
+    void report(Object container, JsonStreamContext source, DeserializationContext context)
+            throws JsonMappingException {
+        if (container instanceof Map) {
             throw JsonMappingException.from(
                     context,
                     "It has the same key in two spellings, such as 1 and 01,"
                             + " so a value would be lost. Remove one of them.");
-        } else if (container instanceof Set<?> set && set.size() < source.getEntryCount()) {
-            sets.accept(source.pathAsPointer());
         }
+        sets.accept(source.pathAsPointer());
     }
 }

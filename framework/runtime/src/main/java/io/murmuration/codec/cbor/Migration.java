@@ -21,6 +21,11 @@ public record Migration(String type, JacksonMigration code, int current, int sup
 
     /** A migration and the version that it has to convert. */
     public record Step(Migration migration, int from) {
+        /** A manifest omits version 1, and so does not show whether the data has the class at all. */
+        boolean isAssumed() {
+            return from == 1;
+        }
+
         JsonNode transform(JsonNode stored) {
             return migration.call(from, () -> migration.code.transform(from, stored));
         }

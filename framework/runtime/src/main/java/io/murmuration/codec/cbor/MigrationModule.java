@@ -1,6 +1,8 @@
 package io.murmuration.codec.cbor;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.Version;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -17,6 +19,7 @@ import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.murmuration.actor.cbor.CborMapping;
+import io.murmuration.core.model.Codec.CodecException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Map;
@@ -122,6 +125,32 @@ public final class MigrationModule extends Module {
             if (step == null) {
                 return standard.deserializeKey(stored, context);
             }
+            MigratedTree outer = (MigratedTree) context.getAttribute(MigratedTree.class);
+            if (outer == null) {
+                return migrated(step, stored, context);
+            }
+            JsonNode map = outer.at(outer.keysPosition());
+            if (MigratedTree.holds(map, type::hasRawClass)) {
+                return standard.deserializeKey(stored, context);
+            }
+            Object key = migrated(step, stored, context);
+            if (!MigratedTree.isBuilt(map)) {
+                outer.noteStored(type.getRawClass());
+            } else if (step.isAssumed() && isOtherKey(stored, key, context)) {
+                outer.noteAmbiguous(type.getRawClass(), step);
+            }
+            return key;
+        }
+
+        private boolean isOtherKey(String text, Object key, DeserializationContext context) {
+            try {
+                return !key.equals(standard.deserializeKey(text, context));
+            } catch (IOException notCurrent) {
+                return false;
+            }
+        }
+
+        private Object migrated(Migration.Step step, String stored, DeserializationContext context) throws IOException {
             JsonNode key = step.transform(new TextNode(stored));
             if (!key.isTextual()) {
                 throw step.migration().failed(step.from(), "it returned no text for the map key " + stored, null);
@@ -155,21 +184,91 @@ public final class MigrationModule extends Module {
             if (step == null) {
                 return super.deserialize(in, context);
             }
-            if (!CborTree.isAtObject(in)) {
-                return read(step, step.transform(CborTree.read(in)), context);
+            if (context.getAttribute(MigratedTree.class) instanceof MigratedTree outer) {
+                return readWithin(outer, step, in, context);
             }
-            CborTree.LazyFields fields = new CborTree.LazyFields(in);
+            if (!CborTree.isAtObject(in)) {
+                return migrate(step, CborTree.read(in), context);
+            }
+            CborTree.LazyFields fields = new CborTree.LazyFields(in, needsOriginal(context));
             JsonNode stored = fields.asNode();
             JsonNode migrated = step.transform(stored);
             if (migrated == stored && !fields.isRead()) {
                 return super.deserialize(in, context);
             }
             fields.read();
-            return read(step, migrated, context);
+            return read(step, migrated, fields.original(), context);
+        }
+
+        private boolean needsOriginal(DeserializationContext context) {
+            return context.getAttribute(Steps.class) instanceof Steps steps
+                    && steps.byClass().size() > 1
+                    && steps.byClass().values().stream().anyMatch(Migration.Step::isAssumed);
+        }
+
+        private Object migrate(Migration.Step step, JsonNode stored, DeserializationContext context)
+                throws IOException {
+            JsonNode original = needsOriginal(context) ? stored.deepCopy() : null;
+            return read(step, step.transform(stored), original, context);
+        }
+
+        /** Reads a value inside the result of another migration, which may have built it. */
+        private Object readWithin(
+                MigratedTree outer, Migration.Step step, JsonParser in, DeserializationContext context)
+                throws IOException {
+            boolean entered = in.currentToken().isStructStart() || in.hasToken(JsonToken.FIELD_NAME);
+            JsonStreamContext position = entered ? in.getParsingContext().getParent() : in.getParsingContext();
+            JsonNode source = outer.at(position);
+            if (MigratedTree.holds(source, type::hasRawClass)) {
+                return super.deserialize(in, context);
+            }
+            JsonNode tree = MigratedTree.withOrigins(
+                    CborTree.read(in), source, each -> stepOf(context.constructType(each), context) != null);
+            if (!MigratedTree.isBuilt(source) || outer.replacesStored(position, tree)) {
+                outer.noteStored(type.getRawClass());
+                return migrate(step, tree, context);
+            }
+            Object current = step.isAssumed() ? asCurrent(step, tree, context) : null;
+            if (current == null) {
+                return migrate(step, tree, context);
+            }
+            try {
+                JsonNode migrated = step.transform(tree.deepCopy());
+                Object value = read(step, migrated, null, context);
+                if (!migrated.equals(tree) && !value.equals(current) && !fillsField(tree, migrated, current)) {
+                    outer.noteAmbiguous(type.getRawClass(), step);
+                }
+                return value;
+            } catch (CodecException failure) {
+                if (outer.hasStored(type.getRawClass())) {
+                    throw failure;
+                }
+                throw outer.ambiguity(type.getRawClass(), step);
+            }
+        }
+
+        /** The value of a tree without this class's migration, or null if it is not in the current form. */
+        private @Nullable Object asCurrent(Migration.Step step, JsonNode tree, DeserializationContext context)
+                throws IOException {
+            try {
+                return read(step, tree, null, context);
+            } catch (CodecException notCurrent) {
+                return null;
+            }
+        }
+
+        /** Whether the migration adds a field that the current form always has, so the tree is not in that form. */
+        private boolean fillsField(JsonNode tree, JsonNode migrated, Object current) throws IOException {
+            JsonNode written = module.tagged.readTree(form().write(current, WriteMode.TAGGED));
+            return migrated.properties().stream()
+                    .anyMatch(field -> !tree.has(field.getKey()) && written.has(field.getKey()));
         }
 
         /** Decodes a migrated tree as strictly as stored bytes. */
-        private Object read(Migration.Step step, JsonNode migrated, DeserializationContext context) throws IOException {
+        private Object read(
+                Migration.Step step, JsonNode migrated, @Nullable JsonNode original, DeserializationContext context)
+                throws IOException {
+            MigratedTree enclosing = (MigratedTree) context.getAttribute(MigratedTree.class);
             Object outer = context.getAttribute(ConversionTracker.class);
             ConversionTracker conversions = new ConversionTracker();
             context.setAttribute(ConversionTracker.class, conversions);
@@ -179,8 +278,11 @@ public final class MigrationModule extends Module {
                 byte[] bytes = out.toByteArray();
                 CborMapping.Source source = () -> module.tagged.createParser(bytes);
                 try (JsonParser in = source.open()) {
+                    MigratedTree tree = new MigratedTree(step, in, migrated, original, enclosing);
+                    context.setAttribute(MigratedTree.class, tree);
                     in.nextToken();
                     Object value = super.deserialize(in, context);
+                    tree.requireUnambiguous();
                     if (!conversions.isEmpty()) {
                         form().requireUnchanged(value, conversions, source);
                     }
@@ -190,6 +292,7 @@ public final class MigrationModule extends Module {
                 throw step.migration().failed(step.from(), "its result cannot be decoded: " + e.getMessage(), e);
             } finally {
                 context.setAttribute(ConversionTracker.class, outer);
+                context.setAttribute(MigratedTree.class, enclosing);
             }
         }
 

@@ -8,7 +8,10 @@ import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Calendar;
+import java.util.Date;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -42,6 +45,12 @@ public final class ReachableClasses {
     public static boolean includeMaps(JavaType type) {
         return walk(type).visited.stream()
                 .anyMatch(each -> each.isMapLikeType() || each.isTypeOrSubTypeOf(JsonNode.class));
+    }
+
+    /** Whether a value of the type may contain one whose class or precision only the tagged encoding preserves. */
+    static boolean includeInexact(JavaType type) {
+        Set<Class<?>> inexact = Set.of(Object.class, Number.class, Date.class, Calendar.class, Path.class);
+        return walk(type).visited.stream().map(JavaType::getRawClass).anyMatch(inexact::contains);
     }
 
     private static ReachableClasses walk(JavaType type) {

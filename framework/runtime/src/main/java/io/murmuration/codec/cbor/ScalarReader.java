@@ -164,7 +164,7 @@ final class ScalarReader extends DelegatingDeserializer {
         boolean value = token != null
                 && token != JsonToken.VALUE_NULL
                 && (token.isScalarValue() || token == JsonToken.START_ARRAY);
-        if (value && !expectation.isMet(in)) {
+        if (value && (!expectation.isMet(in) || isGuessed(in))) {
             String found = token == JsonToken.VALUE_EMBEDDED_OBJECT
                     ? "bytes"
                     : token == JsonToken.START_ARRAY
@@ -175,6 +175,18 @@ final class ScalarReader extends DelegatingDeserializer {
                                             : token.isBoolean() ? in.getBooleanValue() : in.getText());
             ConversionTracker.report(in, context, found, "the type " + type.getSimpleName());
         }
+    }
+
+    /** Jackson trims a text, reads an empty one as null, and takes digits for the position of an enum constant. */
+    private boolean isGuessed(JsonParser in) throws IOException {
+        if (type == String.class || type == char[].class || !in.hasToken(JsonToken.VALUE_STRING)) {
+            return false;
+        }
+        String text = in.getText();
+        if (text.isEmpty() || type == char.class || type == Character.class) {
+            return text.isEmpty();
+        }
+        return text.trim().length() < text.length() || (type.isEnum() && Character.isDigit(text.charAt(0)));
     }
 
     /** Whether the stored number is exactly this floating-point number. */

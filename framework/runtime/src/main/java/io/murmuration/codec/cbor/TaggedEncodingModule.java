@@ -29,6 +29,7 @@ import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.type.MapType;
 import com.fasterxml.jackson.databind.type.ReferenceType;
 import java.lang.reflect.Modifier;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,11 @@ public final class TaggedEncodingModule extends Module {
         context.addBeanDeserializerModifier(new ScalarReaders());
         context.addDeserializers(
                 new ContainerReaders(plain.getDeserializationContext().getFactory()));
+    }
+
+    /** Jackson's deserializer of a record, map or set, without this module's checks for lost values. */
+    public static JsonDeserializer<?> unchecked(JsonDeserializer<?> found) {
+        return found instanceof AliasedFields || found instanceof LostEntries ? found.getDelegatee() : found;
     }
 
     /** Whether Jackson can write keys of a type as text and read them back. */
@@ -135,8 +141,31 @@ public final class TaggedEncodingModule extends Module {
         public JsonDeserializer<?> modifyDeserializer(
                 DeserializationConfig config, BeanDescription description, JsonDeserializer<?> standard) {
             Class<?> type = description.getBeanClass();
-            JsonDeserializer<?> tagged = TaggedValues.reader(type, standard);
+            JsonDeserializer<?> tagged =
+                    TaggedValues.reader(type, AliasedFields.checking(config, description, standard));
             return ScalarReader.covers(type, standard) ? ScalarReader.of(type, tagged) : tagged;
+        }
+
+        @Override
+        public JsonDeserializer<?> modifyCollectionDeserializer(
+                DeserializationConfig config,
+                CollectionType type,
+                BeanDescription description,
+                JsonDeserializer<?> standard) {
+            return type.isTypeOrSubTypeOf(Set.class) ? counting(type, standard) : standard;
+        }
+
+        @Override
+        public JsonDeserializer<?> modifyMapDeserializer(
+                DeserializationConfig config, MapType type, BeanDescription description, JsonDeserializer<?> standard) {
+            return counting(type, standard);
+        }
+
+        /** The application's own deserializer may store something else than the entries. */
+        private static JsonDeserializer<?> counting(JavaType type, JsonDeserializer<?> standard) {
+            return standard.getClass().getName().startsWith("com.fasterxml.jackson.")
+                    ? new LostEntries(standard, type)
+                    : standard;
         }
 
         @Override
