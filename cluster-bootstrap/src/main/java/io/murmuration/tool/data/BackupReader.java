@@ -122,7 +122,7 @@ final class BackupReader {
         try (BackupRows rows = new BackupRows(shard.file())) {
             Snapshot head = rows.head();
             if (layout.isSharded()) {
-                mail.note((ShardState<?>) codec.decodeState(head.state()));
+                mail.note((ShardState<?>) codec.decodeHead(head.state()));
             } else if (head.state().manifest().startsWith(ShardState.class.getName())) {
                 throw CommandException.unusable(layout.name() + " is one shard. Use a backup of its whole service.");
             }
@@ -153,7 +153,7 @@ final class BackupReader {
         try (BackupRows rows = new BackupRows(shards.get(shard).file());
                 Garbage garbage = new Garbage(new BackupRows(shards.get(shard).file()))) {
             Snapshot head = rows.head();
-            Object state = codec.decodeState(head.state());
+            Object state = codec.decodeHead(head.state());
             if (!application.hasEntities()) {
                 sink.accept(
                         shard,
@@ -243,12 +243,14 @@ final class BackupReader {
         Encoded stored = Row.entityOf(row.value());
         try {
             CellLayout cells = new CellLayout(application.kinds());
+            Object value = application.codec.decodeCell(row.key(), stored);
             return new Item.Cell(
                     new Item.Owner(table.isEmpty() ? names.get(0) : cells.kindOf(table), names.get(1)),
                     table,
                     names.get(3),
-                    application.codec.decode(stored),
-                    stored);
+                    value,
+                    // The number may be stored in another class.
+                    value instanceof Number ? application.codec.encodeEntity(value) : stored);
         } catch (RuntimeException unreadable) {
             application.requireDeclared(StoredRelations.nameOf(row.key()));
             throw new Codec.CodecException(

@@ -264,6 +264,12 @@ final class ExportReader {
     private Item cellOf(ExportLine line, String table, String row) {
         Item.Owner owner = ownerOf(line);
         Object value = valueOf(line, application.codec::decode);
+        try {
+            String relation = table.isEmpty() ? "/" + owner.kind() : table;
+            value = value instanceof Number ? application.kinds().asDeclared(relation, value) : value;
+        } catch (IllegalArgumentException inexact) {
+            throw new BadField("value", String.valueOf(inexact.getMessage()));
+        }
         if (fitting.add(List.of(owner.kind(), table, value.getClass()))) {
             Kinds kinds = application.kinds();
             boolean fits = table.isEmpty()

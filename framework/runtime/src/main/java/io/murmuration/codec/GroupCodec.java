@@ -102,6 +102,8 @@ public class GroupCodec implements Codec {
     private final StateTypes stateTypes;
     private final HashedParts parts;
     private final ValueForms valueForms;
+    private final StoredNumbers numbers;
+    private final @Nullable FormerInitial formerInitial;
     private final boolean entities;
     private String releaseFacts = "";
     private @Nullable ValueJson json;
@@ -136,6 +138,9 @@ public class GroupCodec implements Codec {
         parts = new HashedParts(cbor.mapper(), cbor.aliases());
         valueForms = new ValueForms(cbor, types, parts);
         entities = types.hasEntities();
+        numbers = new StoredNumbers(cbor, bindings, types);
+        Object head = types.head();
+        formerInitial = head == null ? null : new FormerInitial(head, cbor);
 
         escapedText = bound.contains(String.class) ? cbor.form(cbor.mapper().constructType(String.class)) : null;
     }
@@ -164,6 +169,8 @@ public class GroupCodec implements Codec {
         valueForms = other.valueForms;
         entities = other.entities;
         releaseFacts = other.releaseFacts;
+        numbers = other.numbers;
+        formerInitial = other.formerInitial;
         escapedText = other.escapedText;
     }
 
@@ -621,7 +628,36 @@ public class GroupCodec implements Codec {
     }
 
     @Override
+    public Object decodeCell(byte[] key, Encoded encoded) {
+        Number foreign = numbers.foreign(encoded);
+        Object value = foreign != null ? foreign : decodeOwn(encoded);
+        Class<?> declared = value instanceof Number ? numbers.classOf(key) : null;
+        if (declared == null && foreign != null) {
+            throw new CodecException(
+                    StoredNumbers.whyNoConversion(foreign.getClass().getName()), null);
+        }
+        return declared == null ? value : StoredNumbers.as(value, declared);
+    }
+
+    @Override
+    public Object decodeHead(EncodedState encoded) {
+        try {
+            return decodeState(encoded);
+        } catch (CodecException unreadable) {
+            if (formerInitial == null) {
+                throw unreadable;
+            }
+            return formerInitial.replacedIn(encoded, this, unreadable);
+        }
+    }
+
+    @Override
     public Object decode(Encoded encoded) {
+        Number foreign = numbers.foreign(encoded);
+        return foreign == null ? decodeOwn(encoded) : numbers.asOwn(foreign);
+    }
+
+    private Object decodeOwn(Encoded encoded) {
         try {
             return encoded.serializer() == CborSerializer.IDENTIFIER
                     ? formOf(encoded.manifest()).read(encoded.bytes())
@@ -639,7 +675,10 @@ public class GroupCodec implements Codec {
         try {
             return encoded.serializer() == CborSerializer.IDENTIFIER
                     ? stateFormOf(encoded.manifest()).read(() -> new BlocksInput(encoded.bytes()), null)
-                    : Codec.super.decodeState(encoded);
+                    : decodeOwn(new Encoded(
+                            encoded.serializer(),
+                            encoded.manifest(),
+                            encoded.bytes().joined()));
         } catch (CodecException e) {
             throw e;
         } catch (OutOfMemoryError full) {
@@ -774,7 +813,8 @@ public class GroupCodec implements Codec {
             throw new CodecException(
                     "No command, reply or state of this group is bound to the serializer " + encoded.serializer()
                             + " (manifest \"" + encoded.manifest() + "\"), so its bytes are not decoded. All nodes"
-                            + " need the same pekko.actor.serialization-bindings.",
+                            + " need the same pekko.actor.serialization-bindings. If a reply, row or event has changed"
+                            + " its type, declare the stored type again, and add a new table or command beside it.",
                     null);
         }
         Object value = BoundEncoder.decode(serialization, encoded);
@@ -811,8 +851,9 @@ public class GroupCodec implements Codec {
 
     private static CodecException undecodable(int serializer, String manifest, Throwable cause) {
         String remedy = cause instanceof MismatchedInputException && serializer == CborSerializer.IDENTIFIER
-                ? ". If a type, component or constant was renamed, add its former name to " + Aliases.PATH
-                        + ". For other changes, add a JacksonMigration to " + Migrations.PATH + "."
+                ? ". Declare a new field as an Optional."
+                        + " If a type, component or constant was renamed, add its former name to "
+                        + Aliases.PATH + ". For other changes, add a JacksonMigration to " + Migrations.PATH + "."
                 : "";
         return new CodecException(
                 "Bytes of serializer " + serializer + " and manifest \"" + manifest + "\" cannot be decoded: "

@@ -11,6 +11,7 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.BareNumbers;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.spi.EntityState;
@@ -79,6 +80,8 @@ final class GroupTypes {
     private final Set<JavaType> rejections = new LinkedHashSet<>();
 
     private final Set<String> tables = new LinkedHashSet<>();
+    private final Map<String, Class<?>> relations = new LinkedHashMap<>();
+    private @Nullable Object head;
     private boolean entities;
 
     /** The types of rows, by the stored names of their tables. */
@@ -109,6 +112,7 @@ final class GroupTypes {
         types.entities = machine.options().entities();
         EntityState<?> table = EntityState.in(machine.initial());
         if (table != null) {
+            types.head = EntityState.withoutTable(machine.initial());
             types.addKinds(Kinds.of(table.schema()), machine.commands());
         }
         types.refuseAmbiguousState();
@@ -123,7 +127,16 @@ final class GroupTypes {
 
     private void addKinds(Kinds kinds, Collection<Class<?>> commands) {
         kinds.all().stream().skip(1).forEach(kind -> addState(SealedTypes.classOf(kind.initial()), kind.initial()));
+        kinds.all()
+                .forEach(kind -> relations.put(
+                        kinds.storedName("/" + kind.name()), kind.initial().getClass()));
+        relations.forEach((kind, type) -> {
+            if (BareNumbers.CLASSES.contains(type)) {
+                rows.put(kind, factory.constructType(type));
+            }
+        });
         kinds.rowTypes().forEach((table, type) -> {
+            relations.put(kinds.storedName(table), type);
             tables.add(kinds.storedName(table));
             rows.put(kinds.storedName(table), factory.constructType(type));
             add(factory.constructType(type), "the row of the table " + table);
@@ -204,6 +217,17 @@ final class GroupTypes {
 
     boolean isWithinBound(Class<?> type) {
         return bound.keySet().stream().anyMatch(each -> each.isTypeOrSuperTypeOf(type));
+    }
+
+    /** The class of each table's rows and of each kind's initial entity, by the stored name of the relation. */
+    Map<String, Class<?>> relations() {
+        return relations;
+    }
+
+    /** The initial entity in the machine's wrappers; null for a plain state or a client. */
+    @Nullable
+    Object head() {
+        return head;
     }
 
     /** The stored names of the tables. */

@@ -90,6 +90,9 @@ final class Manifests {
                             + Aliases.PATH + ". If a later version uses it, deploy that version on this node too.",
                     null);
         }
+        if (form == null && manifest.startsWith("java.") && !manifest.contains("<")) {
+            throw new CodecException(StoredNumbers.whyNoConversion(manifest), null);
+        }
         if (form == null) {
             throw new CodecException(
                     "The type " + manifest

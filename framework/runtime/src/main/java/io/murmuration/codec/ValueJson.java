@@ -25,6 +25,7 @@ import io.murmuration.codec.cbor.WriteMode;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.machine.internal.BareNumbers;
 import io.murmuration.machine.spi.Relayed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Converts a group's values to and from JSON with the same fields as their stored form. Thread-safe. */
 public final class ValueJson {
@@ -214,7 +216,7 @@ public final class ValueJson {
     private Form formOf(String manifest) {
         Form form = forms.get(manifest);
         if (form == null) {
-            form = SCALARS.stream()
+            form = Stream.concat(SCALARS.stream(), BareNumbers.CLASSES.stream())
                     .filter(type -> type.getName().equals(manifest))
                     .findFirst()
                     .map(this::formOf)

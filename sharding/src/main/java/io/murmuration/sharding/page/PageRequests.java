@@ -4,6 +4,7 @@ import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.PageSource;
 import io.murmuration.machine.internal.StoredRows;
@@ -144,8 +145,23 @@ public final class PageRequests {
         return Objects.requireNonNull(
                 Objects.requireNonNull(PageQuery.of(application, query), "This release reads no page for the query.")
                         .answer()
-                        .apply(page, query),
+                        .apply(asDeclared(application, query, page), query),
                 "The answer is null; answer with a value, for example an Optional.");
+    }
+
+    /** The values have been decoded without their cells, so a bare number may have its stored class. */
+    private static Page<Object> asDeclared(StateMachine<?> application, Query<?> query, Page<Object> page) {
+        if (page.entries().stream().noneMatch(entry -> entry.entity() instanceof Number)) {
+            return page;
+        }
+        Kinds kinds = Kinds.of(
+                Objects.requireNonNull(EntityState.in(application.initial())).schema());
+        PageSource source = sourceOf(application, query);
+        return new Page<>(
+                page.entries().stream()
+                        .map(entry -> new Page.Entry<>(entry.key(), kinds.asDeclared(source, entry.entity())))
+                        .toList(),
+                page.next());
     }
 
     private static final class Collector implements StoredRows.RowVisitor {

@@ -283,6 +283,27 @@ public final class Kinds implements Function<Object, String> {
         return parts;
     }
 
+    /** Converts a bare number to the class of a table or kind, as {@link BareNumbers#as} does. */
+    public Object asDeclared(String relation, Object value) {
+        return BareNumbers.as(
+                value,
+                StoredRelations.isKind(relation)
+                        ? named(relation.substring(1)).initial().getClass()
+                        : table(relation).type());
+    }
+
+    /** Likewise for an item of a page. */
+    public Object asDeclared(PageSource source, Object value) {
+        if (source.listsKind()) {
+            return asDeclared("/" + source.kind(), value);
+        }
+        return asDeclared(
+                source.index().isEmpty()
+                        ? source.table()
+                        : relationOfIndex(indexId(source.index())).name(),
+                value);
+    }
+
     /** A relation by its stored name. It has no indices unless it is declared. */
     Relation relation(String name) {
         if (!declares(name)) {

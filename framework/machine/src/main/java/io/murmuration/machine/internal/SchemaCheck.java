@@ -39,9 +39,7 @@ public record SchemaCheck(StoredSchema stored, StoredSchema declared, Kinds kind
                     && !now.type().equals(part.type())
                     && !fits(name, StoredRelations.first(cells, name))) {
                 all.add("The " + StoredRelations.label(name) + " holds values of the type " + part.type()
-                        + ", but this release declares " + now.type() + ". If the class was renamed, add an alias"
-                        + " to pekko.serialization.jackson.murmuration-cbor.aliases."
-                        + " Otherwise declare the stored type again, and change it with a migration.");
+                        + ", but this release declares " + now.type() + ". " + remedy(part, now));
             }
         });
         stored.dropped().stream()
@@ -54,6 +52,16 @@ public record SchemaCheck(StoredSchema stored, StoredSchema declared, Kinds kind
                     .forEach(type -> checkImport(type, all));
         }
         return all;
+    }
+
+    private static String remedy(Part stored, Part now) {
+        return Stream.of(stored, now)
+                        .anyMatch(part ->
+                                part.type().startsWith("java.") || part.type().startsWith("["))
+                ? "Only numbers are converted, to a class that holds them exactly. Declare the stored type again,"
+                        + " add a table or kind with the new type, and move the values with commands."
+                : "If the class was renamed, add an alias to pekko.serialization.jackson.murmuration-cbor.aliases."
+                        + " Otherwise declare the stored type again, and change it with a migration.";
     }
 
     private boolean looksRenamed(String name) {

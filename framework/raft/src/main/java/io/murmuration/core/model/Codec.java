@@ -265,6 +265,30 @@ public interface Codec {
     }
 
     /**
+     * Decodes the state in a snapshot or a logged result. For a machine of entities, that is its wrappers around the
+     * writer's initial entity. If this release cannot read that entity, its own takes the place.
+     *
+     * @param encoded the result of {@link #encodeState}, on any node
+     * @return the state, or the wrappers around any initial entity
+     * @throws CodecException as {@link #decodeState} does
+     */
+    default Object decodeHead(EncodedState encoded) {
+        return decodeState(encoded);
+    }
+
+    /**
+     * Decodes an entity or a row. A bare number is converted to the class that its table or kind declares.
+     *
+     * @param key the key of its cell
+     * @param encoded its stored form
+     * @return the value
+     * @throws CodecException if it cannot be decoded, or that class cannot hold the number
+     */
+    default Object decodeCell(byte[] key, Encoded encoded) {
+        return decode(encoded);
+    }
+
+    /**
      * Returns the canonical form of a value, which nodes hash to detect divergence. Equal values have equal canonical
      * bytes, regardless of the iteration order of their maps and sets. These bytes are never decoded.
      *

@@ -12,6 +12,7 @@ import io.murmuration.core.apply.feed.FeedQuery.Stage;
 import io.murmuration.core.apply.feed.StateScan;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.machine.internal.ApplicationErrors;
+import io.murmuration.machine.internal.BareNumbers;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.spi.StateWrapper;
 import java.time.Duration;
@@ -196,7 +197,7 @@ public final class FeedCursor<E> {
                         next.toString(),
                         row.key(),
                         Instant.ofEpochMilli(row.timeMillis()),
-                        feed.type().cast(feed.codec().decode(row.value()))));
+                        feed.type().cast(BareNumbers.as(feed.codec().decode(row.value()), feed.type()))));
             } catch (Throwable any) {
                 Throwable thrown = ApplicationErrors.caught(any);
                 if (items.isEmpty()) {

@@ -20,6 +20,7 @@ import io.murmuration.machine.internal.StoredRelations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ record BackupScan(
 
     void run(Path file, Snapshot head) throws IOException {
         try {
-            var unused = relations == null ? release.codec().decodeState(head.state()) : null;
+            var unused = release.codec().decodeHead(head.state());
         } catch (Codec.CodecException unreadable) {
             unreadable("states", unreadable.getMessage());
         }
@@ -60,7 +61,12 @@ record BackupScan(
             String relation = StoredRelations.nameOf(key);
             if (relations.declares(relation)) {
                 String what = "values of the " + StoredRelations.label(relation);
-                relations.addValue(key, decoded(Row.entityOf(row.value()), what, CellKeys.describe(key)));
+                relations.addValue(
+                        key,
+                        decoded(
+                                () -> release.codec().decodeCell(key, Row.entityOf(row.value())),
+                                what,
+                                CellKeys.describe(key)));
             }
         } else if (relations != null && CellKeys.isBelowEntity(key)) {
             relations.addCell(key);
@@ -121,8 +127,12 @@ record BackupScan(
     }
 
     private @Nullable Object decoded(Encoded value, String what, String key) {
+        return decoded(() -> release.codec().decode(value), what, key);
+    }
+
+    private @Nullable Object decoded(Supplier<Object> decoding, String what, String key) {
         try {
-            return release.codec().decode(value);
+            return decoding.get();
         } catch (Codec.CodecException unreadable) {
             unreadable(what, example(key, unreadable.getMessage()));
             return null;

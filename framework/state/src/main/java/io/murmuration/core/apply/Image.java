@@ -163,7 +163,7 @@ public record Image<S>(
                 snapshot.shape(),
                 snapshot.chain(),
                 new Sessions.Table(snapshot.sessions(), snapshot.gone()),
-                codec.decodeState(snapshot.state()),
+                codec.decodeHead(snapshot.state()),
                 snapshot.managed());
     }
 }

@@ -82,7 +82,7 @@ public final class EntityScan implements AutoCloseable {
             if (!CellKeys.holdsValue(row.key())) {
                 indices.add(row.key(), "");
             } else if (declared.test(row.key())) {
-                indices.add(row.key(), codec.decode(row.value()));
+                indices.add(row.key(), codec.codec().decodeCell(row.key(), Row.entityOf(row.value())));
             }
             return null;
         } catch (Throwable any) {

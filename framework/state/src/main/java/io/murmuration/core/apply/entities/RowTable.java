@@ -328,7 +328,7 @@ public final class RowTable implements Cells, StoredRows {
         return new Slot() {
             @Override
             public @Nullable Object entity() {
-                return value.length == 0 ? null : decode(text, value);
+                return value.length == 0 ? null : decode(FIRST_KEY, text, value);
             }
 
             @Override
@@ -390,7 +390,7 @@ public final class RowTable implements Cells, StoredRows {
                 context.guard().beforeRead().accept(name);
             }
             used(stored);
-            return decode(name, stored);
+            return decode(key, name, stored);
         }
     }
 
@@ -709,7 +709,7 @@ public final class RowTable implements Cells, StoredRows {
 
     @Override
     public void scan(String from, Visitor visitor) {
-        scanRows(from, (key, value, bytes) -> visitor.visit(key, () -> decode(key, value), bytes));
+        scanRows(from, (key, value, bytes) -> visitor.visit(key, () -> decode(FIRST_KEY, key, value), bytes));
     }
 
     @Override
@@ -736,7 +736,7 @@ public final class RowTable implements Cells, StoredRows {
      * written them.
      */
     public Object hash(Row row, Digest digest) {
-        Object entity = decode(CellKeys.describe(row.key()), row.value());
+        Object entity = decode(row.key(), CellKeys.describe(row.key()), row.value());
         digest.bytes(row.key()).bytes(context.codec().hashState(entity, () -> false));
         return entity;
     }
@@ -752,9 +752,10 @@ public final class RowTable implements Cells, StoredRows {
         }
     }
 
-    private Object decode(String key, byte[] value) {
+    /** Any key of the same relation will do for {@code cell}. */
+    private Object decode(byte[] cell, String key, byte[] value) {
         try {
-            return context.codec().decode(Row.entityOf(value));
+            return context.codec().decodeCell(cell, Row.entityOf(value));
         } catch (Codec.CodecException unknown) {
             throw new EntityRefused(
                     "The entity " + key + " cannot be read. " + unknown.getMessage(),

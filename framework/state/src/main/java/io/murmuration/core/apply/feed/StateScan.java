@@ -67,7 +67,7 @@ public final class StateScan implements AutoCloseable {
     /** Decodes a value that a consumer has put together. */
     public static Object decode(byte[] key, Blocks value, Codec codec) {
         if (CellKeys.holdsValue(key)) {
-            return codec.decode(Row.entityOf(value.joined()));
+            return codec.decodeCell(key, Row.entityOf(value.joined()));
         }
         Encoded type = Row.entityOf(Arrays.copyOfRange(key, PLAIN.length, key.length));
         return codec.decodeState(new EncodedState(type.serializer(), type.manifest(), value));

@@ -201,7 +201,7 @@ public final class ResultReader {
         try {
             return state.blueprint()
                     .codec()
-                    .decodeState(new EncodedState(whole.serializer(), whole.manifest(), Blocks.of(whole.bytes())));
+                    .decodeHead(new EncodedState(whole.serializer(), whole.manifest(), Blocks.of(whole.bytes())));
         } catch (Codec.CodecException unreadable) {
             throw FoldFailed.unreadableResult(group(), next.index(), unreadable);
         }
