@@ -8,6 +8,7 @@ import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.table.Row;
+import io.murmuration.machine.internal.BareNumbers;
 import io.murmuration.machine.internal.CellLayout;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.IndexCheck;
@@ -108,6 +109,11 @@ final class RelationChanges {
             String harmless = subject + " is removed or moved. It is empty in the backup, and must stay so until the"
                     + " deployment.";
             report.safeIfAlways(!StoredRelations.hasData(outline, name), harmless);
+        } else if (described && declared.relations().containsKey(name)) {
+            compareNumbers(
+                    subject,
+                    Objects.requireNonNull(stored.relations().get(name)).type(),
+                    Objects.requireNonNull(declared.relations().get(name)).type());
         }
         StoredSchema.Part before = stored.relations().get(name);
         StoredSchema.Part now = declared.relations().get(name);
@@ -117,6 +123,25 @@ final class RelationChanges {
                 && (!before.type().equals(now.type()) || check.differences().containsKey(name))) {
             report.endsRollback(subject + " gets another type or kind, which the previous release would refuse. To"
                     + " keep a rollback possible, leave it as it is.");
+        }
+    }
+
+    /** The scan reports the numbers in the backup that the new class cannot hold. */
+    private void compareNumbers(String subject, String before, String after) {
+        int from = BareNumbers.rankOf(before);
+        int to = BareNumbers.rankOf(after);
+        if (from < 0 || to < 0 || from == to) {
+            return;
+        }
+        String change = subject + " changes from " + before + " to " + after;
+        if (BareNumbers.holdsAll(BareNumbers.CLASSES.get(to), BareNumbers.CLASSES.get(from))) {
+            report.add(SAFE, change + ", which holds every stored number.");
+        } else {
+            report.add(
+                    STEP,
+                    change
+                            + ", which cannot hold every number."
+                            + " First deploy a release that stores only numbers that fit.");
         }
     }
 
