@@ -233,6 +233,25 @@ class StoredSchemaTest {
     }
 
     @Test
+    void aTimerIsParkedWhileItsCommandHasAnotherKey() {
+        start(rooms(), FeatureLevel.LATEST, 0);
+        leader.ask(null, new Book("r"));
+
+        deploy(Entities.startingFrom(new Room(0), Book.class, book -> "hall/" + book.room)
+                .on(Book.class, (room, book, meta) -> Applied.of(new Room(2))));
+        leader.pass(Duration.ofDays(1).toMillis() + 1_000);
+
+        assertThat(state().find("hall/r")).isEmpty();
+        assertThat(leader.machine.managed().timers().get(0).hold()).isInstanceOf(ManagedState.Parked.class);
+
+        deploy(Entities.startingFrom(new Room(0), Book.class, Book::room)
+                .on(Book.class, (room, book, meta) -> Applied.of(new Room(3))));
+        leader.pass(60_000);
+
+        assertThat(state().find("r").orElseThrow()).isEqualTo(new Room(3));
+    }
+
+    @Test
     void aDeclarationWithoutDataDoesNotBlockARollback() {
         start(
                 teams(MEMBERS)

@@ -83,6 +83,7 @@ final class Admission {
         ResultPartitions partitions = new ResultPartitions(blueprint.machine(), sent, blueprint.codec());
         ReplyCheck replies = new ReplyCheck(state, sent);
         BacklogCheck backlog = new BacklogCheck(state, sent, unavailable);
+        TimerOwners owners = new TimerOwners(blueprint.machine());
         this.beforeFold = List.of(
                 (next, conditions) -> checkKey(next, conditions.keyBytesMax()),
                 (next, conditions) -> upgrades.refusal(Objects.requireNonNull(next.command())),
@@ -92,6 +93,12 @@ final class Admission {
                 // First, because a retry after a temporary refusal would only meet this one.
                 (next, change, conditions) -> replies.check(next, change),
                 (next, change, conditions) -> isProposed(next) ? null : checkResult(next, change),
+                (next, change, conditions) -> next.timer() == null || !state.logsResults()
+                        ? null
+                        : owners.check(
+                                next.timer(),
+                                change.fold().command(),
+                                next.entry().id().term()),
                 (next, change, conditions) ->
                         isProposed(next) ? growth.checkCommand(state, next.keyed(), change) : null,
                 (next, change, conditions) -> checkSent(next, change),
