@@ -123,7 +123,7 @@ public final class CheckReleaseCommand implements Callable<Integer> {
             report.skipped("The replay did not compare the values whose types have changed.");
         }
         if (!replayed.differences().isEmpty()) {
-            report.add(Verdict.STEP, replayed.whatDiffers());
+            report.addReversible(Verdict.STEP, replayed.whatDiffers());
         }
     }
 

@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.actor.cbor.Aliases;
 import io.murmuration.actor.cbor.Migrations;
+import io.murmuration.codec.GroupCodec;
 import io.murmuration.codec.SerializationSettings;
 import io.murmuration.core.apply.schema.DeclaredSchema;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Payload;
 import io.murmuration.data.release.ReleaseReport;
 import io.murmuration.data.release.Rollback.Outlook;
@@ -30,6 +33,8 @@ import io.murmuration.tool.data.Diaries.Page;
 import io.murmuration.tool.data.Diaries.Wind;
 import io.murmuration.tool.data.Diaries.Write;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -225,6 +230,55 @@ final class ReleaseVerdictsTest extends DataFiles {
             assertThat(report.rollback().toString())
                     .startsWith("rollback not possible")
                     .contains("the wider range of alarms", "note in");
+        }
+    }
+
+    record AsByte(byte n) implements Command<Void> {}
+
+    record AsShort(short n) implements Command<Void> {}
+
+    record AsInt(int n) implements Command<Void> {}
+
+    record AsLong(long n) implements Command<Void> {}
+
+    record AsBigInteger(BigInteger n) implements Command<Void> {}
+
+    static final class Decimal {
+        record Clock(BigDecimal alarms) {}
+    }
+
+    @Test
+    void aDecimalIsNoSafeWidening() throws IOException {
+        var machine = withClocks(Entities.startingFrom(new Decimal.Clock(BigDecimal.ZERO), Wind.class, Wind::clock)
+                .on(Wind.class, (clock, wind, meta) -> Applied.of(clock, 0L)));
+        try (Application next = Diaries.start(machine, next(), alias(Decimal.Clock.class, Clock.class))) {
+            assertLines(check(next, filled(FIRST, 0, 7).backUp(next())), "needs a step: .*from int to BigDecimal");
+        }
+    }
+
+    /** Commands and replies cross releases in both directions. */
+    @Test
+    void bothSidesOfASafeWideningReadTheValuesThatBothCanHold() {
+        List<Object> forms = List.of(
+                new AsByte((byte) -100),
+                new AsShort((short) -100),
+                new AsInt(-100),
+                new AsLong(-100),
+                new AsBigInteger(BigInteger.valueOf(-100)));
+        Codec codec = GroupCodec.forClient(
+                SYSTEM,
+                "numbers",
+                forms.stream().<Class<?>>map(Object::getClass).toList(),
+                List.of());
+        for (Object written : forms) {
+            for (Object expected : forms) {
+                Encoded reader = codec.encode(expected);
+                assertThat(codec.decode(new Encoded(
+                                reader.serializer(),
+                                reader.manifest(),
+                                codec.encode(written).bytes())))
+                        .isEqualTo(expected);
+            }
         }
     }
 

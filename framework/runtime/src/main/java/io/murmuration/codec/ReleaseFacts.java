@@ -10,6 +10,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.StoredSchema;
@@ -159,9 +160,8 @@ public record ReleaseFacts(Map<String, List<String>> items) {
     public static <T> @Nullable T attempt(Supplier<@Nullable T> code) {
         try {
             return code.get();
-        } catch (OutOfMemoryError | InternalError | UnknownError fatal) {
-            throw fatal;
         } catch (Throwable unexpected) {
+            ApplicationErrors.rethrowIfFatal(unexpected);
             return null;
         }
     }

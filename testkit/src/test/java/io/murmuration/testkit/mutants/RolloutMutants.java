@@ -24,6 +24,10 @@ final class RolloutMutants {
                 Mutant.of("voter that cannot read the data is protected", SOURCE, "a stale node stops the majority")
                         .patch(RELEASES, "!(fitOf(peer).isUnadopted() && fitOf(peer).unreadable())", "true")
                         .caughtByUnitTest(BAD + "aStaleNodeAfterARolloutHoldsUpNothing"),
+                Mutant.of("timer follows a changed key", SOURCE, "it changes another entity than its own")
+                        .patch("core/apply/leader/TimerOwners.java", "TimerKey.prefix(kind.name(), key)", "\"\"")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.node.StoredSchemaTest#"
+                                + "aTimerIsParkedWhileItsCommandHasAnotherKey"),
                 Mutant.of("voter that applies nothing is protected", SOURCE, "commands wait for it for ever")
                         .patch("core/log/Leader.java", "releases.stalled(stalled.voters());", "")
                         .caughtByUnitTest(BAD + "aVoterThatAppliesNothingIsNotProtected"),

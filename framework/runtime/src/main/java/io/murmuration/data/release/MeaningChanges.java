@@ -148,8 +148,8 @@ final class MeaningChanges {
                         + " to " + Printable.of(kind.initial().toString(), 200)
                         + ". An entity that has never differed from the initial one is not stored, so it would change"
                         + " too, even if a command has chosen that value. Keep the former initial entity, and let the"
-                        + " fold that creates an entity set the new values. Deploy it as it is only if all such"
-                        + " entities should change.");
+                        + " command that registers a new entity set the new values. Deploy it as it is only if all"
+                        + " such entities should change.");
     }
 
     private boolean isSame(Object former, Object initial) {

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record TypeChanges(StoredSchema stored, Codec codec) {
 
-    private static final List<String> WHOLE_NUMBERS =
-            List.of("byte", "short", "int", "long", "BigInteger", "BigDecimal");
+    /** BigDecimal is not among them, because the others do not read even a whole one. */
+    private static final List<String> WHOLE_NUMBERS = List.of("byte", "short", "int", "long", "BigInteger");
 
     /** Replicas replay logged results and not commands, so no snapshot is needed. */
     static final String RETIRE = " If it was renamed, add an alias. Otherwise first stop using it, and wait until no"
@@ -235,8 +235,8 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
                 report.add(
                         BREAKING,
                         change
-                                + " Older values have it. If it was renamed, add an alias. Otherwise add a migration that"
-                                + " removes it.");
+                                + " Older values have it. If it was renamed, add an alias. Otherwise add a"
+                                + " migration that removes it.");
             } else if (WHOLE_NUMBERS.contains(old) && WHOLE_NUMBERS.indexOf(old) < WHOLE_NUMBERS.indexOf(now)) {
                 report.add(SAFE, change);
                 report.endsRollbackOnceUsed("the wider range of " + name + " in " + type);
