@@ -134,7 +134,11 @@ final class IncompatibleReleaseIT {
             result(shop.admin().snapshot(LONG));
         }
 
-        Replica<?> changed = deploy("n1", shop("used", true));
+        // All these releases have the same classes, so only the first change is rebuilt by itself.
+        shop = deploy("n1", shop("used", true));
+        awaitIndexed(shop, 1);
+        result(shop.admin().snapshot(LONG));
+        Replica<?> changed = deploy("n1", shop("used", false));
         String invalid = nodes.awaitFinding("n1", "INDEX_INVALID: The index used.code is not built");
         assertThat(changed.query(new Indexed(), LONG))
                 .failsWithin(LONG)

@@ -106,6 +106,7 @@ public class GroupCodec implements Codec {
     private final @Nullable FormerInitial formerInitial;
     private final boolean entities;
     private String releaseFacts = "";
+    private final ReleaseDigest release;
     private @Nullable ValueJson json;
     /** Encodes strings that Pekko's string serializer would alter. Null if no reply or state is a bare string. */
     private final @Nullable CborMapping escapedText;
@@ -141,6 +142,10 @@ public class GroupCodec implements Codec {
         numbers = new StoredNumbers(cbor, bindings, types);
         Object head = types.head();
         formerInitial = head == null ? null : new FormerInitial(head, cbor);
+        release = new ReleaseDigest(
+                serialization.system().settings().config(),
+                serialization.system().dynamicAccess().classLoader(),
+                walked.classes());
 
         escapedText = bound.contains(String.class) ? cbor.form(cbor.mapper().constructType(String.class)) : null;
     }
@@ -171,6 +176,7 @@ public class GroupCodec implements Codec {
         releaseFacts = other.releaseFacts;
         numbers = other.numbers;
         formerInitial = other.formerInitial;
+        release = other.release;
         escapedText = other.escapedText;
     }
 
@@ -510,6 +516,11 @@ public class GroupCodec implements Codec {
                 : new HashSet<>();
         typeParts.collect(state, needed);
         return needed;
+    }
+
+    @Override
+    public String releaseDigest() {
+        return release.get().getNow("");
     }
 
     @Override

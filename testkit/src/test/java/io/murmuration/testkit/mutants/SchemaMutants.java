@@ -29,7 +29,8 @@ final class SchemaMutants {
                         .caughtByUnitTest(SCENARIOS + "aMemberRefusesAnIndexWhoseEntriesAreRightButIncomplete"),
                 Mutant.of("changed index function not noticed", SOURCE, "a query misses rows")
                         .patch("actor/driver/EntityScanDriver.java", "!indices.isEmpty()", "false")
-                        .caughtByUnitTest(SCENARIOS + "aChangedFunctionIsFoundWithoutAReadOrAWrite"),
+                        .caughtByUnitTest(
+                                SCENARIOS + "aChangedFunctionIsFoundWithoutAReadOrAWriteAndCostsOnlyItsOwnReaders"),
                 Mutant.of("former index entry not noticed", SOURCE, "a follower trusts an entry without a row")
                         .patch("machine/internal/IndexEditCheck.java", "checkEntry(after, former, mismatched);", "")
                         .caughtByUnitTest("io.murmuration.testkit.sim.node.StoredSchemaTest"
@@ -54,7 +55,7 @@ final class SchemaMutants {
                                 "core/apply/leader/SchemaReports.java",
                                 "stale ? Deadline.after",
                                 "false ? Deadline.after")
-                        .caughtByUnitTest(SCENARIOS + "aMemberRefusesItsReadersAndRepeatsALostReport"),
+                        .caughtByUnitTest(SCENARIOS + "theLastDigestOfAStoppedMemberCountsThoughItsFirstReportWasLost"),
                 Mutant.of("late schema report heeded", SOURCE, "it undoes a rebuild")
                         .patch("core/apply/leader/SchemaReports.java", "report.applied() >= schema.resetAt(id)", "true")
                         .caughtByUnitTest(SCENARIOS + "lateAndDoubledReportsDoNotUndoARebuild"),
@@ -62,8 +63,40 @@ final class SchemaMutants {
                         .patch("core/apply/leader/RelationSupport.java", "!last.relations().contains(name)", "false")
                         .caughtByUnitTest(SCENARIOS + "anOldLeaderParksTheTimersOfAKindThatItsFollowersDrop"),
                 Mutant.of("build ignores a member without the index", SOURCE, "it is built and discarded endlessly")
-                        .patch("core/apply/leader/SchemaPlanner.java", "reports.anyLacks(id, now)", "false")
+                        .patch("core/apply/leader/SchemaPlanner.java", "if (reports.anyLacks(id, now))", "if (false)")
                         .caughtByUnitTest(SCENARIOS + "anIndexIsNotBuiltWhileAMemberLacksIt"),
+                Mutant.of("leader without an index stays", SOURCE, "a canary destroys it")
+                        .patch("core/apply/leader/ReleaseGuard.java", "lacked > 0", "false")
+                        .caughtByUnitTest(SCENARIOS + "aLeaderThatCannotMaintainAnIndexGivesWayToAVoterThatCan"),
+                Mutant.of("mismatch of a follower invalidates", SOURCE, "a canary fails all readers")
+                        .patch(
+                                "core/apply/leader/SchemaPlanner.java",
+                                "schema.stale(Stale.MISMATCHED).stream()",
+                                "reports.stale(SchemaReport::mismatched, now).keySet().stream()")
+                        .caughtByUnitTest(
+                                SCENARIOS + "aChangedFunctionIsFoundWithoutAReadOrAWriteAndCostsOnlyItsOwnReaders"),
+                Mutant.of("member without an index discards it", SOURCE, "a stale node fails all readers")
+                        .patch(
+                                "core/apply/leader/SchemaPlanner.java",
+                                "schema.stale(Stale.OUTDATED).contains(id)",
+                                "true")
+                        .caughtByUnitTest(SCENARIOS + "aMemberThatReturnsWithoutAnIndexDoesNotDiscardIt"),
+                Mutant.of("rebuild ignores a stopped member", SOURCE, "it builds with another function")
+                        .patch(
+                                "core/apply/leader/IndexRebuilds.java",
+                                "stored.get(peer.node())",
+                                "stored.getOrDefault(peer.node(), own)")
+                        .caughtByUnitTest(SCENARIOS + "aStoppedMemberWithAnUnknownReleasePreventsTheRebuild"),
+                Mutant.of("rebuild is not stored", SOURCE, "an index is rebuilt for ever")
+                        .patch(
+                                "machine/internal/ReleaseDigests.java",
+                                "writer.set(Space.SCHEMA.key(REBUILT), text(all));",
+                                "")
+                        .caughtByUnitTest(SCENARIOS + "aReleaseGetsOneRebuildWhoeverLeads"),
+                Mutant.of("leader logs entries that do not match", SOURCE, "a canary spoils the index everywhere")
+                        .patch("core/apply/leader/ReleaseGuard.java", "!spoiled.isEmpty()", "false")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.node.StoredSchemaTest"
+                                + "#aWriteThatMissesItsOldEntryIsLeftToAVoterThatMatches"),
                 Mutant.of("silence confirms a drop", SOURCE, "a member returns to find its table deleted")
                         .patch(
                                 "core/apply/leader/SchemaReports.java",

@@ -202,7 +202,7 @@ final class DrivenReplica implements ReplicaHost {
             }
         } else if (wire.body() instanceof MachineRpc.SchemaReport report && report.asks()) {
             // The peer runs the same release.
-            mailbox.add(new Wire(GROUP, PEER, core.appliedState().schema().report(report.applied(), false)));
+            mailbox.add(new Wire(GROUP, PEER, core.appliedState().schema().report(report.applied(), false, "")));
         } else if (wire.body() instanceof MachineRpc.HashReport report) {
             verified = report.detail();
         } else if (wire.body() instanceof ClientRpc.Opened opened) {

@@ -255,10 +255,15 @@ public final class IndexSpec<T, V> implements Index<T, V> {
     public static String mismatch(String id, boolean described) {
         return Refusals.INDEX_MISMATCH + " " + id
                 + (described
-                        ? ". Once all members run the same function, run \"murmuration rebuild-index " + id
-                                + " --group <group>\"."
+                        ? ". " + rebuildAdvice("\"murmuration rebuild-index " + id + " --group <group>\"")
                         : ". If its function has changed, replace it with removedIn"
                                 + " and addedIn under a new machine version.");
+    }
+
+    /** The remedy for an index whose function has changed, given the quoted command that rebuilds it. */
+    public static String rebuildAdvice(String command) {
+        return "Finish the rollout, or roll it back. From feature level 8, the group then rebuilds the index if needed."
+                + " If it does not, run " + command + ".";
     }
 
     @Override

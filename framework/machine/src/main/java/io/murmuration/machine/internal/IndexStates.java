@@ -60,6 +60,11 @@ public record IndexStates(
         return Space.STALE.includes(key);
     }
 
+    /** The id of the index that a mark concerns. */
+    public static String markedBy(byte[] mark) {
+        return CellKeys.parts(mark).get(0);
+    }
+
     /** Whether the replicas of a state with a description may differ in this cell. */
     public static boolean isLocal(byte[] key) {
         return Space.SHARED_INDEX.includes(key) || Space.OWN_INDEX.includes(key) || isMark(key);

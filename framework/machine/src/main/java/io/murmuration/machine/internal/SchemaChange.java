@@ -51,7 +51,11 @@ public record SchemaChange(Step step, String target, String detail) {
          */
         UPGRADE,
         /** Notes why that has failed. */
-        UPGRADE_FAILED
+        UPGRADE_FAILED,
+        /** Replaces the members' {@link ReleaseDigests} with those in the detail. Needs feature level 8. */
+        ANNOUNCE,
+        /** Discards an index so that it is built again, but once for the digest in the detail. Needs level 8. */
+        REBUILD
     }
 
     /** A change without a detail. */
@@ -105,6 +109,12 @@ public record SchemaChange(Step step, String target, String detail) {
                 }
             }
             case DISCARD -> discard(writer, indices, target, detail);
+            case ANNOUNCE -> ReleaseDigests.storeMembers(writer, detail);
+            case REBUILD -> {
+                if (ReleaseDigests.noteRebuild(writer, target, detail)) {
+                    discard(writer, indices, target, "");
+                }
+            }
             case CLEAR -> {
                 if (!indices.maintained().containsKey(target)) {
                     clear(writer, kinds.batches().rows());

@@ -26,6 +26,7 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
     private static final String YIELDS = "yields-to";
     private static final String UNADOPTED = "unadopted";
     private static final String UNREADABLE = "unreadable";
+    private static final String INDICES_LACKED = "indices-lacked";
 
     private static final String DISK = "disk";
     private static final String LEVEL = "feature-level=";
@@ -78,9 +79,11 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
 
     /** A member announces only that its release is not the adopted one, so that older builds keep their protection. */
     ReleaseFit fit() {
+        String lacked = settings.getOrDefault(INDICES_LACKED, "");
         return new ReleaseFit(
                 settings.containsKey(UNADOPTED) ? ReleaseFit.Adoption.NOT_ADOPTED : ReleaseFit.Adoption.UNKNOWN,
-                settings.containsKey(UNREADABLE));
+                settings.containsKey(UNREADABLE),
+                lacked.matches("[0-9]{1,9}") ? Integer.parseInt(lacked) : 0);
     }
 
     /** Adds what a member has learned about its release. {@code yieldsTo} may be empty. */
@@ -93,6 +96,9 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
         }
         if (fit.unreadable()) {
             all.put(UNREADABLE, "");
+        }
+        if (fit.indicesLacked() > 0) {
+            all.put(INDICES_LACKED, String.valueOf(fit.indicesLacked()));
         }
         return new CapabilityAnnouncement(names, featureLevel, machineVersion, all);
     }

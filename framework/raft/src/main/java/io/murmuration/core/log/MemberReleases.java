@@ -94,11 +94,12 @@ final class MemberReleases {
                     && (release == null
                             || !release.id().equals(own)
                             || release.fit().unreadable()
+                            || release.fit().indicesLacked() > 0
                             || !replication.answers(peer, now))) {
                 return false;
             }
         }
-        return stalled.isEmpty() && !state.fit().unreadable();
+        return stalled.isEmpty() && !state.fit().unreadable() && state.fit().indicesLacked() == 0;
     }
 
     /** The test for the voters whose types limit what this leader writes. */
@@ -111,8 +112,9 @@ final class MemberReleases {
         Predicate<Peer> runs = young || !Quorum.reached(state.members(), answers) ? any -> true : answers;
         Predicate<Peer> serves = runs.and(peer -> !stalled.contains(peer)
                 && !(fitOf(peer).isUnadopted() && fitOf(peer).unreadable()));
-        // Each release writes something that the other lacks, so no transfer helps.
-        Predicate<Peer> conflicts = peer -> fitOf(peer).isUnadopted() && yields(peer) && lacksTypes(peer);
+        // It lacks what this release writes, but would give the leadership back, so no transfer helps.
+        Predicate<Peer> conflicts =
+                peer -> fitOf(peer).isUnadopted() && (yields(peer) || maintainsLess(peer)) && lacksTypes(peer);
         Predicate<Peer> agrees = serves.and(conflicts.negate());
         return Quorum.reached(state.members(), agrees.or(this::isSelf)) ? agrees : adopted ? serves : runs;
     }
@@ -136,12 +138,36 @@ final class MemberReleases {
                 .toList();
     }
 
+    /** The voters that would keep the leadership if this node gave way for an index, and how many they lack. */
+    private Map<Peer, Integer> indexKeepers() {
+        Predicate<Peer> serves = peer -> hasAnnounced(peer) && !stalled.contains(peer) && !readsLess(peer);
+        // One that has given way to this release does so again, unless it has a quorum without this node.
+        boolean outvoted =
+                state.fit().isUnadopted() && Quorum.reached(state.members(), serves.and(this::maintainsMore));
+        Map<Peer, Integer> keepers = new TreeMap<>();
+        otherVoters().stream()
+                .filter(serves.and(peer -> outvoted || !yields(peer)))
+                .forEach(peer -> keepers.put(peer, fitOf(peer).indicesLacked()));
+        return keepers;
+    }
+
+    private boolean maintainsMore(Peer member) {
+        return fitOf(member).indicesLacked() < state.fit().indicesLacked();
+    }
+
+    /** Whether a member can maintain fewer of the group's indices than this node. */
+    boolean maintainsLess(Peer member) {
+        return fitOf(member).indicesLacked() > state.fit().indicesLacked();
+    }
+
     /** The members that would give the leadership away for their release. This node is one if it should do so now. */
     List<Peer> unfitToLead() {
         List<Peer> readers = state.fit().unreadable() ? readers() : List.of();
         return state.members()
                 .everyone()
-                .filter(peer -> readers.isEmpty() ? yields(peer) || readsLess(peer) : !readers.contains(peer))
+                .filter(peer -> readers.isEmpty()
+                        ? yields(peer) || readsLess(peer) || maintainsLess(peer)
+                        : !readers.contains(peer))
                 .toList();
     }
 
@@ -153,6 +179,12 @@ final class MemberReleases {
     /** What a dry run needs to know. {@code running} are the other voters that are protected. */
     VoterTypes describe(List<Peer> running, boolean mayDefer, long now) {
         List<Peer> others = otherVoters();
+        Map<String, Integer> keepers = new TreeMap<>();
+        indexKeepers().forEach((peer, lacked) -> {
+            if (running.contains(peer) || replication.answers(peer, now)) {
+                keepers.put(peer.node(), lacked);
+            }
+        });
         return new VoterTypes(
                 running.stream()
                         .filter(this::lacksTypes)
@@ -167,7 +199,8 @@ final class MemberReleases {
                         .filter(peer -> running.contains(peer) || replication.answers(peer, now))
                         .map(Peer::node)
                         .toList(),
-                others.stream().anyMatch(peer -> !fitOf(peer).unreadable()));
+                others.stream().anyMatch(peer -> !fitOf(peer).unreadable()),
+                keepers);
     }
 
     private VoterTypes.Voter describe(Peer voter, List<Peer> running) {

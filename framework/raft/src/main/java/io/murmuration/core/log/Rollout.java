@@ -66,6 +66,10 @@ final class Rollout {
             return new AdminResponse.Declined("The release on " + node + " cannot read some of the group's data, so it"
                     + " would return the leadership. Follow the remedy that explain reports on that node.");
         }
+        if (voter != null && releases.maintainsLess(voter)) {
+            return new AdminResponse.Declined("The release on " + node + " lacks an index of the group, or has another"
+                    + " function for it, so it would return the leadership. Finish the rollout, or roll it back.");
+        }
         return voter == null || !releases.yields(voter)
                 ? null
                 : new AdminResponse.Declined("The release on " + node + " writes values that " + self

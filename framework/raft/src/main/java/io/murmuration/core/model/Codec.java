@@ -439,6 +439,16 @@ public interface Codec {
     }
 
     /**
+     * Identifies the application's code, aliases and migrations. It never blocks.
+     *
+     * @return a word that is equal for the same build; empty while it is being computed, or if that is impossible
+     * @since 0.6.0
+     */
+    default String releaseDigest() {
+        return "";
+    }
+
+    /**
      * Like {@link #partsOf}, for a state.
      *
      * @param state a state without a table of entities

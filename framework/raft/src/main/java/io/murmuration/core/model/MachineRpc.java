@@ -78,6 +78,7 @@ public sealed interface MachineRpc extends Rpc {
      * @param dropping the tables and kinds that the release asks to delete
      * @param outdated the indices that the sender has not maintained, or whose old entries it still has
      * @param mismatched the indices that do not match its rows
+     * @param digest its {@link Codec#releaseDigest}; empty below {@link FeatureLevel#BOUNDED_REPLIES}
      */
     record SchemaReport(
             long applied,
@@ -85,7 +86,8 @@ public sealed interface MachineRpc extends Rpc {
             List<String> indices,
             List<String> dropping,
             List<String> outdated,
-            List<String> mismatched)
+            List<String> mismatched,
+            String digest)
             implements MachineRpc {}
 
     /**

@@ -5,8 +5,14 @@ package io.murmuration.core.model;
  * announces it to the leader.
  *
  * @param unreadable whether the release has failed to read a value that may still be stored
+ * @param indicesLacked how many of the group's indices it does not declare, or has wrong entries of
  */
-public record ReleaseFit(Adoption adoption, boolean unreadable) {
+public record ReleaseFit(Adoption adoption, boolean unreadable, int indicesLacked) {
+
+    /** That of a release that can maintain all indices. */
+    public ReleaseFit(Adoption adoption, boolean unreadable) {
+        this(adoption, unreadable, 0);
+    }
 
     /** That of a plain state, of a Machine that has yet to report, and of a member before 0.6.0. */
     public static final ReleaseFit UNKNOWN = new ReleaseFit(Adoption.UNKNOWN, false);

@@ -1,6 +1,7 @@
 package io.murmuration.core.model;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -13,6 +14,7 @@ import java.util.Set;
  * @param uniform whether all voters that count as running have the leader's types, and no others
  * @param readers the voters that should lead if this node cannot read a stored value
  * @param othersMayRead whether any other voter, running or not, has not reported such a value itself
+ * @param indicesLacked the voters that could lead instead of this node, and how many indices each cannot maintain
  */
 public record VoterTypes(
         List<Voter> differing,
@@ -21,7 +23,20 @@ public record VoterTypes(
         boolean mayDefer,
         boolean uniform,
         List<String> readers,
-        boolean othersMayRead) {
+        boolean othersMayRead,
+        Map<String, Integer> indicesLacked) {
+
+    /** Describes voters that maintain no more indices than the leader. */
+    public VoterTypes(
+            List<Voter> differing,
+            List<Peer> silent,
+            boolean incomplete,
+            boolean mayDefer,
+            boolean uniform,
+            List<String> readers,
+            boolean othersMayRead) {
+        this(differing, silent, incomplete, mayDefer, uniform, readers, othersMayRead, Map.of());
+    }
 
     /** Describes voters that have no types of their own, and read no more stored values than the leader. */
     public VoterTypes(List<Voter> differing, List<Peer> silent, boolean incomplete, boolean mayDefer) {

@@ -242,8 +242,13 @@ final class EntityScanDriver {
         failedValue = values.hadAny() || (failedValue && (outdated || values.isRunning()));
         boolean unreadable = failedValue || !found.isEmpty();
         Adoption adoption = adoption();
-        if (unreadable != reported.unreadable() || adoption != reported.adoption()) {
-            reported = new ReleaseFit(adoption, unreadable);
+        int lacked = adoption == Adoption.UNKNOWN
+                ? 0
+                : Objects.requireNonNull(core.appliedState().schema()).indicesLacked();
+        if (unreadable != reported.unreadable()
+                || adoption != reported.adoption()
+                || lacked != reported.indicesLacked()) {
+            reported = new ReleaseFit(adoption, unreadable, lacked);
             host.toLog(new LogMessage.ReleaseIs(reported));
         }
     }

@@ -35,6 +35,9 @@ final class LogFormats {
     /** The version of a {@link SnapshotPull} that limits the chunk's size. */
     private static final int WITH_LENGTH = 2;
 
+    /** The version of a schema report that has the digest of a release. */
+    private static final int WITH_DIGEST = 2;
+
     private LogFormats() {}
 
     /** {@return a format for each {@link LogRpc}} */
@@ -131,21 +134,26 @@ final class LogFormats {
                         },
                         in -> new MachineRpc.Declares(in.list(BinaryInput::text), in.flag())),
                 Format.first(
-                        "ms",
-                        MachineRpc.SchemaReport.class,
-                        (out, report) -> {
-                            out.number(report.applied());
-                            out.flag(report.asks());
-                            List.of(report.indices(), report.dropping(), report.outdated(), report.mismatched())
-                                    .forEach(names -> out.list(names, BinaryOutput::text));
-                        },
-                        in -> new MachineRpc.SchemaReport(
-                                in.number(),
-                                in.flag(),
-                                in.list(BinaryInput::text),
-                                in.list(BinaryInput::text),
-                                in.list(BinaryInput::text),
-                                in.list(BinaryInput::text))));
+                                "ms",
+                                MachineRpc.SchemaReport.class,
+                                (out, report) -> {
+                                    out.number(report.applied());
+                                    out.flag(report.asks());
+                                    List.of(report.indices(), report.dropping(), report.outdated(), report.mismatched())
+                                            .forEach(names -> out.list(names, BinaryOutput::text));
+                                    if (!report.digest().isEmpty()) {
+                                        out.text(report.digest());
+                                    }
+                                },
+                                in -> new MachineRpc.SchemaReport(
+                                        in.number(),
+                                        in.flag(),
+                                        in.list(BinaryInput::text),
+                                        in.list(BinaryInput::text),
+                                        in.list(BinaryInput::text),
+                                        in.list(BinaryInput::text),
+                                        in.version() >= WITH_DIGEST ? in.text() : ""))
+                        .withNextVersionIf(report -> !report.digest().isEmpty()));
     }
 
     /** {@return a format for each {@link SnapshotRpc}} */

@@ -267,7 +267,11 @@ public final class WireSamples {
         bodies.put("KeySpace", new MachineRpc.KeySpace(5L << 30));
         bodies.put(
                 "SchemaReport",
-                new MachineRpc.SchemaReport(4096, true, List.of("a", "b"), List.of("/c"), List.of("d"), List.of("e")));
+                new MachineRpc.SchemaReport(
+                        4096, true, List.of("a", "b"), List.of("/c"), List.of("d"), List.of("e"), ""));
+        bodies.put(
+                "SchemaReport with a digest",
+                new MachineRpc.SchemaReport(4096, false, List.of("a"), List.of(), List.of(), List.of("a"), "0f3a"));
         bodies.put("Declares", new MachineRpc.Declares(List.of("/", "orders"), true));
         bodies.put("StillFolding", new MachineRpc.StillFolding("9f86d081", 10_000_000_000L, true));
         bodies.put("CannotRead", new MachineRpc.CannotRead(List.of("ann", "bob")));

@@ -51,6 +51,11 @@ public record Redeployment(SimCodec shared, int release) implements Codec {
     }
 
     @Override
+    public String releaseDigest() {
+        return "release" + release;
+    }
+
+    @Override
     public Encoded encode(Object value) {
         return shared.encode(value);
     }

@@ -1,9 +1,9 @@
 package io.murmuration.testkit.sim.random;
 
+import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Invariant;
-import io.murmuration.testkit.sim.model.States;
 import io.murmuration.testkit.sim.node.IndexChecks;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.profile.FaultProfile;
@@ -14,7 +14,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Requires that healthy members complete their indices. An operator rebuilds an invalid one, but only once. */
+/**
+ * Requires that healthy members complete their indices. An operator rebuilds an invalid one, but only once, and only if
+ * the group need not do so itself.
+ */
 final class IndexRecovery {
     /** The leader waits for silent members, and pauses a build that has lacked memory. */
     private static final long PAUSES = 20 * FaultProfile.SECOND;
@@ -36,7 +39,7 @@ final class IndexRecovery {
                 throw Invariant.LIVENESS.violatedBy("Long after the last fault, " + why + ".");
             }
             for (SimNode node : members.get()) {
-                for (String id : invalidOn(node)) {
+                for (String id : invalidOn(node, members.get())) {
                     if (rebuildable.remove(id)) {
                         // The checkers cannot follow an operator's command in a session that has ended.
                         group.clients().lastCommands(List.of(node));
@@ -56,14 +59,35 @@ final class IndexRecovery {
         }
     }
 
-    private static List<String> invalidOn(SimNode node) {
-        if (!node.leads() || !Objects.requireNonNull(node.machine()).hasState()) {
+    private static List<String> invalidOn(SimNode node, List<SimNode> members) {
+        if (!node.leads() || !members.stream().allMatch(IndexRecovery::hasState)) {
             return List.of();
         }
-        IndexStates indices = IndexStates.read(States.cells(node.state()));
-        return indices.problems().keySet().stream()
-                .filter(id -> !indices.building().contains(id))
+        IndexStates indices = schemaOf(node).indices();
+        String digest = digestOf(node);
+        boolean automatic =
+                Objects.requireNonNull(node.machine()).appliedState().rules().storesDigests()
+                        && members.stream().allMatch(member -> digestOf(member).equals(digest));
+        return Stream.concat(
+                        indices.problems().keySet().stream()
+                                .filter(id -> !indices.building().contains(id)),
+                        members.stream()
+                                .flatMap(member -> schemaOf(member).stale(IndexStates.Stale.MISMATCHED).stream()))
+                .filter(id -> !automatic || schemaOf(node).digests().wasRebuilt(id, digest))
                 .toList();
+    }
+
+    private static boolean hasState(SimNode node) {
+        return node.machine() != null && node.machine().hasState();
+    }
+
+    private static ReplicaSchema schemaOf(SimNode node) {
+        return Objects.requireNonNull(
+                Objects.requireNonNull(node.machine()).appliedState().schema());
+    }
+
+    private static String digestOf(SimNode node) {
+        return Objects.requireNonNull(node.machine()).blueprint().codec().releaseDigest();
     }
 
     private static @Nullable String whyNot(List<SimNode> members) {

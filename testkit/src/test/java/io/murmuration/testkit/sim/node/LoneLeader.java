@@ -28,6 +28,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.Command;
@@ -152,16 +153,21 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
                 1, sequence, sequence, key == null ? encoded : new KeyedCommand(key, 1, encoded).wrapped()));
     }
 
-    Payload commit(Payload payload) {
+    DryRun.Result dryRun(Payload payload, VoterTypes voters) {
         EntryId id = new EntryId(machine.applied().index() + 1, term);
         result = null;
-        tasks.dryRun(new DryRun(id.index(), List.of(new Entry(id, millis, payload)), true));
+        tasks.dryRun(new DryRun(id.index(), List.of(new Entry(id, millis, payload)), true, false, voters));
         step();
         if (result == null) {
             tasks.copied(copy.get());
             step();
         }
-        Payload logged = result.replaced().getOrDefault(id.index(), payload);
+        return result;
+    }
+
+    Payload commit(Payload payload) {
+        EntryId id = new EntryId(machine.applied().index() + 1, term);
+        Payload logged = dryRun(payload, VoterTypes.EQUAL).replaced().getOrDefault(id.index(), payload);
         apply(new Entry(id, millis, logged));
         return logged.unevaluated();
     }

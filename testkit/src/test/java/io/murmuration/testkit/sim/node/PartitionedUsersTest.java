@@ -171,7 +171,7 @@ final class PartitionedUsersTest {
             var report = leader.machine
                     .appliedState()
                     .schema()
-                    .report(leader.machine.applied().index(), false);
+                    .report(leader.machine.applied().index(), false, "");
             leader.receive(LoneLeader.SECOND, report);
             leader.receive(LoneLeader.THIRD, report);
             leader.pass(1);

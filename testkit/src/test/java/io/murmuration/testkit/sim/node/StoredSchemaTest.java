@@ -18,6 +18,7 @@ import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -37,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -124,7 +126,7 @@ class StoredSchemaTest {
     /** These members report that they run the leader's release. */
     private void confirm(Peer... members) {
         for (Peer member : members) {
-            leader.receive(member, schema().report(leader.machine.applied().index(), false));
+            leader.receive(member, schema().report(leader.machine.applied().index(), false, ""));
         }
         leader.pass(1);
     }
@@ -376,7 +378,7 @@ class StoredSchemaTest {
     @Test
     void anIndexIsBuiltOnceAllDeclareItAndAgainAfterARollback() {
         start(teams(MEMBERS), FeatureLevel.LATEST, 300);
-        MachineRpc.SchemaReport old = schema().report(leader.machine.applied().index(), false);
+        MachineRpc.SchemaReport old = schema().report(leader.machine.applied().index(), false, "");
         leader.restart(teams(MEMBERS).index(MAIL).build());
         for (int second = 0; second < 10; second++) {
             leader.receive(LoneLeader.THIRD, old);
@@ -468,7 +470,7 @@ class StoredSchemaTest {
 
         assertThat(join(7, "Ann")).isInstanceOf(Payload.Proposed.class);
 
-        assertThatThrownBy(() -> count(LOWER.is("user8"))).hasMessageContaining("do not match");
+        assertThatThrownBy(() -> count(LOWER.is("user8"))).hasMessageContaining("does not match its rows");
         leader.pass(20_000);
         assertThatThrownBy(() -> count(LOWER.is("user8"))).hasMessageContaining("rebuild-index members.mail");
         assertThat(findings()).containsExactly(SchemaFinding.Kind.INDEX_INVALID);
@@ -477,6 +479,17 @@ class StoredSchemaTest {
         leader.pass(6_000); // The other members are silent.
         assertThat(count(LOWER.is("user8"))).isOne();
         assertThat(scan()).isEmpty();
+    }
+
+    @Test
+    void aWriteThatMissesItsOldEntryIsLeftToAVoterThatMatches() {
+        start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 300);
+        deploy(teams(MEMBERS).index(LOWER));
+        VoterTypes voters =
+                new VoterTypes(List.of(), List.of(), false, true, true, List.of(), false, Map.of("n2", 1, "n3", 0));
+        Payload write = new Payload.Proposed(1, 999, 999, leader.codec.encode(new Join("team", "id10007", "Ann")));
+
+        assertThat(leader.dryRun(write, voters).successors()).containsExactly("n3");
     }
 
     private static EntityBuilder<Team> reading(Index<Member, String> index) {

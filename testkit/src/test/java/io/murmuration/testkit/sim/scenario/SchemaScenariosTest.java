@@ -14,6 +14,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.Table;
 import io.murmuration.machine.internal.Batches;
 import io.murmuration.machine.internal.IndexStates;
+import io.murmuration.machine.internal.ReleaseDigests;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.testkit.sim.model.OperatorCall;
 import io.murmuration.testkit.sim.model.States;
@@ -92,32 +93,142 @@ final class SchemaScenariosTest {
     }
 
     @Test
-    void aMemberRefusesItsReadersAndRepeatsALostReport() {
+    void aChangedFunctionIsFoundWithoutAReadOrAWriteAndCostsOnlyItsOwnReaders() {
         SimNode changed = group.follower();
-        group.withholdsReports = true;
         group.deploy(HALVES, List.of(changed));
-        group.pass(3);
-        assertRefuses(List.of(changed), "is not built correctly");
-        assertRefuses(List.of(changed), "rebuild-index notes.round --group ");
-        assertThat(group.query(group.leader(), new Round())).isEqualTo(List.of(3, 6));
-
-        group.withholdsReports = false;
         group.pass(10);
 
-        assertRefuses(group.nodes(), "did not match its rows on " + changed.name());
-        group.ask(new Write(0));
-        group.deploy(HALVES, group.nodes());
-        group.ask(REBUILD);
-        assertAllAnswer(0, 2, 4, 6, 8);
+        assertThat(changed.machine().appliedState().schema().mismatched()).containsExactly("notes.round");
+        assertRefuses(List.of(changed), "is not built correctly");
+        assertRefuses(List.of(changed), "rebuild-index notes.round --group ");
+        group.ask(new Write(9));
+        assertThat(group.query(group.leader(), new Round())).isEqualTo(List.of(3, 6, 9));
+
+        group.deploy(THIRDS, List.of(changed));
+        assertAllAnswer(3, 6, 9);
+        assertThat(digests().rebuilt()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLeaderThatCannotMaintainAnIndexGivesWayToAVoterThatCan(boolean declared) {
+        SimNode canary = group.follower();
+        group.deploy(declared ? HALVES : UNINDEXED, List.of(canary));
+        group.pass(2);
+        long changes = changes();
+
+        elect(canary);
+        group.ask(new Write(9));
+        group.pass(10);
+
+        assertThat(group.leader()).isNotSameAs(canary);
+        assertThat(group.query(group.leader(), new Round())).isEqualTo(List.of(3, 6, 9));
+        group.deploy(THIRDS, List.of(canary));
+        assertAllAnswer(3, 6, 9);
+        assertThat(digests().rebuilt()).isEmpty();
+        assertThat(changes()).isLessThanOrEqualTo(changes + (declared ? 1 : 0));
+    }
+
+    /** It alone has the longest log when its peer restarts. */
+    private void elect(SimNode node) {
+        SimNode leader = group.leader();
+        SimNode other = group.nodes().stream()
+                .filter(each -> each != node && each != leader)
+                .findFirst()
+                .orElseThrow();
+        crash(other);
+        group.ask(new Open());
+        crash(leader);
+        group.deploy(THIRDS, List.of(other));
+        group.await("the election", node::leads);
+        group.deploy(THIRDS, List.of(leader));
     }
 
     @Test
-    void aChangedFunctionIsFoundWithoutAReadOrAWrite() {
-        SimNode changed = group.follower();
-        group.deploy(HALVES, List.of(changed));
-        group.pass(5);
+    void aRolloutRemovesAnIndexOnceItsLastVoterHasStopped() {
+        for (SimNode node : List.copyOf(group.nodes())) {
+            assertThat(group.query(group.leader(), new Round())).isEqualTo(List.of(3, 6));
+            group.deploy(UNINDEXED, List.of(node));
+            group.pass(5);
+            group.ask(new Open());
+        }
 
-        assertRefuses(List.of(group.leader()), "did not match its rows on " + changed.name());
+        group.settle();
+        assertThat(States.contents(group.leader().state(), IndexStates::isLocal))
+                .isEmpty();
+    }
+
+    @Test
+    void aRolloutOfAChangedFunctionEndsInARebuild() {
+        for (SimNode node : List.copyOf(group.nodes())) {
+            assertThat(group.query(group.leader(), new Round())).isEqualTo(List.of(3, 6));
+            group.deploy(HALVES, List.of(node));
+            group.pass(5);
+            group.ask(new Open());
+        }
+
+        assertAllAnswer(2, 4, 6, 8);
+    }
+
+    @Test
+    void aStoppedMemberWithAnUnknownReleasePreventsTheRebuild() {
+        SimNode down = crash(group.follower());
+        group.deploy(HALVES, group.running());
+        group.pass(15);
+        assertRefuses(group.running(), "did not match its rows");
+
+        group.deploy(HALVES, List.of(down));
+
+        assertAllAnswer(2, 4, 6, 8);
+    }
+
+    @Test
+    void theLastDigestOfAStoppedMemberCountsThoughItsFirstReportWasLost() {
+        SimNode down = group.follower();
+        group.withholdsReports = true;
+        group.deploy(HALVES, List.of(down));
+        group.pass(3);
+        group.withholdsReports = false;
+        group.pass(3);
+        crash(down);
+        group.snapshot();
+
+        group.deploy(HALVES, group.running());
+
+        assertAllAnswer(2, 4, 6, 8);
+    }
+
+    @Test
+    void aReleaseGetsOneRebuildWhoeverLeads() {
+        group.deploy(HALVES, group.nodes());
+        assertAllAnswer(2, 4, 6, 8);
+        crash(group.follower());
+        group.deploy(THIRDS, group.running());
+        group.pass(10);
+        group.snapshot();
+
+        group.deploy(HALVES, group.nodes());
+        group.pass(15);
+
+        assertRefuses(group.nodes(), "did not match its rows");
+        group.ask(REBUILD);
+        assertAllAnswer(2, 4, 6, 8);
+    }
+
+    @Test
+    void aMemberThatReturnsWithoutAnIndexDoesNotDiscardIt() {
+        List<SimNode> lacking = List.of(crash(group.follower()));
+        group.ask(REBUILD);
+        assertAllAnswer(3, 6);
+
+        group.deploy(UNINDEXED, lacking);
+        group.pass(10);
+
+        assertThat(group.query(group.leader(), new Round())).isEqualTo(List.of(3, 6));
+    }
+
+    private ReleaseDigests digests() {
+        return group.leader().machine().appliedState().schema().digests();
     }
 
     @Test

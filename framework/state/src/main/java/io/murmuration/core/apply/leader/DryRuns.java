@@ -280,6 +280,7 @@ final class DryRuns {
             Entry entry = TimerHold.exempting(queued, speculative.state);
             SpeculativeState.Decision decision;
             try {
+                releases.keepIndices();
                 if (entry.payload() instanceof Payload.SchemaChanged asked) {
                     Payload logged = speculative.advanceSchema(entry, asked, releases);
                     replaced.put(entry.index(), logged);

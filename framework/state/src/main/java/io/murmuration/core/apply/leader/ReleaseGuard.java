@@ -23,6 +23,7 @@ import io.murmuration.machine.internal.TypeHistory.Standing;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -64,6 +65,11 @@ record ReleaseGuard(AppliedState<?> state, DryRun request, BiPredicate<String, S
         if (!state.logsResults()) {
             return null;
         }
+        List<String> spoiled = Objects.requireNonNull(state.schema()).markedBy(change.edits());
+        if (!spoiled.isEmpty()) {
+            state.distrust(spoiled, state.applied().index());
+            keepIndices();
+        }
         Standing types = Objects.requireNonNull(state.schema()).types();
         if (voters().isEmpty()
                 && types.unknown().isEmpty()
@@ -74,6 +80,24 @@ record ReleaseGuard(AppliedState<?> state, DryRun request, BiPredicate<String, S
         Set<String> ofTimer = partsOf(Stream.ofNullable(next.timer() == null ? null : change.command()));
         Refusal refusal = types.superseded().isEmpty() ? null : checkReplaced(change, ofTimer, types);
         return refusal != null || voters().isEmpty() ? refusal : checkWritten(next, change, ofTimer, types);
+    }
+
+    /**
+     * Leaves all entries to a voter that can maintain more indices. This node would discard those that it lacks, and
+     * spoil those whose entries its functions do not match.
+     *
+     * @throws Postponed if it needs another leader
+     */
+    void keepIndices() {
+        int lacked =
+                state.logsResults() ? Objects.requireNonNull(state.schema()).indicesLacked() : 0;
+        if (lacked > 0) {
+            awaitAnnouncements();
+            defer(request.voters().indicesLacked().entrySet().stream()
+                    .filter(voter -> voter.getValue() < lacked)
+                    .map(Map.Entry::getKey)
+                    .toList());
+        }
     }
 
     /**

@@ -8,7 +8,9 @@ import io.murmuration.core.model.MachineRpc.SchemaReport;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.internal.IndexSpec;
 import io.murmuration.machine.internal.IndexStates;
+import io.murmuration.machine.internal.IndexStates.Stale;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.SchemaChange.Step;
 import io.murmuration.machine.internal.StoredRelations;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * deletions take turns. It lasts for one term. Not thread-safe.
  */
 final class SchemaPlanner {
-    /** How long a build waits for a silent member, which discards the index if it returns without it. */
+    /** How long a build waits for a silent member, which needs another build if it returns without the index. */
     private static final long SILENCE_NANOS = 5 * SchemaReports.REPEAT_NANOS;
 
     /** The pause of a blocked build in an idle group, where only memory can have changed. */
@@ -36,6 +38,7 @@ final class SchemaPlanner {
     private final AppliedState<?> state;
     private final ReplicaSchema schema;
     private final SchemaReports reports;
+    private final IndexRebuilds rebuilds;
     private final HeapQuota room;
     private final LeaderPort port;
 
@@ -58,6 +61,7 @@ final class SchemaPlanner {
         this.state = state;
         this.schema = schema;
         this.reports = reports;
+        this.rebuilds = new IndexRebuilds(state, schema, reports);
         this.room = room;
         this.port = port;
     }
@@ -104,20 +108,21 @@ final class SchemaPlanner {
             upgradedTo = state.managed().version;
             return new SchemaChange(Step.UPGRADE, "");
         }
-        for (var found : reports.stale(SchemaReport::mismatched, now).entrySet()) {
-            if (indices.maintained().containsKey(found.getKey())) {
-                return invalidation(found.getKey(), found.getValue());
-            }
+        SchemaChange repair = repair(indices, now);
+        if (repair != null) {
+            return repair;
         }
         List<SchemaChange> steps = new ArrayList<>();
         Set<String> outdated = reports.stale(SchemaReport::outdated, now).keySet();
         for (String id : outdated) {
-            if (indices.maintained().containsKey(id)) {
+            if (!indices.maintained().containsKey(id)) {
+                steps.add(new SchemaChange(Step.CLEAR, id));
+            } else if (!reports.anyLacks(id, now)
+                    || schema.stale(Stale.OUTDATED).contains(id)) {
                 port.warn("the index " + id + " is discarded (a member has not maintained it; it is"
                         + " built again once all members declare it)");
                 return new SchemaChange(Step.DISCARD, id);
             }
-            steps.add(new SchemaChange(Step.CLEAR, id));
         }
         List<String> unbuilt =
                 schema.unbuilt().stream().filter(id -> !outdated.contains(id)).toList();
@@ -148,10 +153,32 @@ final class SchemaPlanner {
         return next;
     }
 
-    private SchemaChange invalidation(String id, String node) {
-        String why = "The index " + id + " is not built, because it did not match its rows on " + node
-                + ". Its function may have changed. Once all members run the same one, run "
-                + Remedy.command("rebuild-index " + id, state.blueprint().group()) + ".";
+    /** Only the leader's own mismatch invalidates an index, and it leads only if no running voter does better. */
+    private @Nullable SchemaChange repair(IndexStates indices, long now) {
+        List<String> awaited = rebuilds.awaited(now);
+        SchemaChange next = rebuilds.next(awaited, now);
+        if (next != null) {
+            if (next.step() == Step.REBUILD) {
+                port.warn("the index " + next.target() + " is rebuilt (it has not matched its rows, and all members"
+                        + " now have the same release)");
+            }
+            return next;
+        }
+        if (!awaited.isEmpty()) {
+            ask(now);
+        }
+        return schema.stale(Stale.MISMATCHED).stream()
+                .filter(indices.maintained()::containsKey)
+                .findFirst()
+                .map(this::invalidation)
+                .orElse(null);
+    }
+
+    private SchemaChange invalidation(String id) {
+        String why = "The index " + id + " is not built, because it did not match its rows on "
+                + state.blueprint().self().node() + ". Its function may have changed. "
+                + IndexSpec.rebuildAdvice(
+                        Remedy.command("rebuild-index " + id, state.blueprint().group()));
         port.warn("the index " + id + " is invalid (" + why + ")");
         return new SchemaChange(Step.DISCARD, id, why);
     }

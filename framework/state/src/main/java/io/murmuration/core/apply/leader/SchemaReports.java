@@ -18,10 +18,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges {@link SchemaReport}s. A member sends its own when it is asked, and repeats it while it has a stale index.
- * A report changes no state; the leader may log an entry in response. A late, lost or repeated report can therefore
- * only delay an index build, or repeat it. The leader drops a table or kind on the basis of reports that are up to
- * three seconds old, even if a sender has been rolled back meanwhile. Not thread-safe.
+ * Exchanges {@link SchemaReport}s. A member sends its own when it is asked, and repeats it while it has a stale index
+ * or the group has stored another digest for it. A report changes no state; the leader may log an entry in response. A
+ * late, lost or repeated report can therefore only delay an index build, or repeat it. The leader drops a table or kind
+ * on the basis of reports that are up to three seconds old, even if a sender has been rolled back meanwhile. Not
+ * thread-safe.
  */
 final class SchemaReports {
     static final long REPEAT_NANOS = 1_000_000_000;
@@ -43,6 +44,10 @@ final class SchemaReports {
         this.schema = schema;
         this.port = port;
         this.awaitsService = state.blueprint().machine().initial() instanceof DropControl.Gated;
+        if (!schema.kinds().indexIds().isEmpty()) {
+            // Its computation begins now, because the next deployment may replace the files under this process.
+            var unused = state.blueprint().codec().releaseDigest();
+        }
     }
 
     void receive(Peer from, SchemaReport report, long now) {
@@ -63,7 +68,7 @@ final class SchemaReports {
         } else if (asked || schema.indices() != reported || Deadline.due(repeatAt, now)) {
             reported = schema.indices();
             SchemaReport own = own(false);
-            boolean stale = !own.outdated().isEmpty() || !own.mismatched().isEmpty();
+            boolean stale = !own.outdated().isEmpty() || !own.mismatched().isEmpty() || hasOtherDigest();
             if (asked
                     || stale
                     || repeatAt != Deadline.NEVER
@@ -85,7 +90,36 @@ final class SchemaReports {
     }
 
     private SchemaReport own(boolean asks) {
-        return schema.report(state.applied().index(), asks);
+        return schema.report(state.applied().index(), asks, ownDigest());
+    }
+
+    /** Empty if it is unknown, or not needed. */
+    String ownDigest() {
+        return state.rules().storesDigests() && !schema.kinds().indexIds().isEmpty()
+                ? state.blueprint().codec().releaseDigest()
+                : "";
+    }
+
+    private boolean hasOtherDigest() {
+        String stored = state.rules().storesDigests()
+                ? schema.digests().members().get(state.blueprint().self().node())
+                : null;
+        return stored != null && !stored.equals(ownDigest());
+    }
+
+    /** By node, the digests that the members have last announced. That of a silent member is the stored one. */
+    Map<String, String> digests(long now) {
+        Map<String, String> all = new TreeMap<>();
+        state.members().everyone().forEach(peer -> {
+            SchemaReport report = fresh(peer, now);
+            all.put(
+                    peer.node(),
+                    report != null
+                            ? report.digest()
+                            : schema.digests().members().getOrDefault(peer.node(), ""));
+        });
+        all.values().removeIf(String::isEmpty);
+        return all;
     }
 
     /** The indices that a member has reported since their last reset, each with such a member's node. */

@@ -17,6 +17,7 @@ import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.machine.internal.IndexStates.Stale;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.PendingUpgrade;
+import io.murmuration.machine.internal.ReleaseDigests;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.SchemaChange.Step;
 import io.murmuration.machine.internal.SchemaCheck;
@@ -64,6 +65,8 @@ public final class ReplicaSchema {
     private @Nullable Comparison comparison;
     private @Nullable IndexStates indices;
     private @Nullable List<String> undeclaredData;
+    private @Nullable ReleaseDigests digests;
+    private int indicesLacked;
 
     private @Nullable IndexEditCheck editCheck;
     private @Nullable Long lengthDigest;
@@ -95,6 +98,7 @@ public final class ReplicaSchema {
     /** A snapshot has replaced the state. */
     public void restored(long index, int machineVersion) {
         restoredAt = index;
+        digests = null;
         lengthDigest = null;
         mismatched.clear();
         resetAt.clear();
@@ -120,6 +124,7 @@ public final class ReplicaSchema {
         store.replace(digested(change, after, index).withoutWrite());
         lengthDigest = null;
         indices = null;
+        digests = change.step() == Step.ANNOUNCE || change.step() == Step.REBUILD ? null : digests;
         reset.removeAll(indices().maintained().keySet());
         if (change.step() == Step.CLEAR && !indices().maintained().containsKey(change.target())) {
             reset.add(change.target());
@@ -296,8 +301,39 @@ public final class ReplicaSchema {
         if (indices == null || !isStored()) {
             indices = IndexStates.read(store.table());
             editCheck = null;
+            Set<String> stale = indices.stale().keySet();
+            indicesLacked = (int) indices.maintained().keySet().stream()
+                    .filter(id -> !kinds.indexIds().contains(id) || stale.contains(id) || mismatched.contains(id))
+                    .count();
         }
         return indices;
+    }
+
+    /** How many of the group's indices this release does not declare, or has wrong entries of. On the hot path. */
+    public int indicesLacked() {
+        return isStored() && !indices().maintained().isEmpty() ? indicesLacked : 0;
+    }
+
+    /** The indices in which a fold has missed the former entry of a row. On the hot path. */
+    public List<String> markedBy(List<RowTable.Edit> edits) {
+        for (int at = 0; at < edits.size(); at++) {
+            if (IndexStates.isMark(edits.get(at).key())) {
+                return edits.stream()
+                        .map(RowTable.Edit::key)
+                        .filter(IndexStates::isMark)
+                        .map(IndexStates::markedBy)
+                        .toList();
+            }
+        }
+        return List.of();
+    }
+
+    /** The stored digests of releases. */
+    public ReleaseDigests digests() {
+        if (digests == null) {
+            digests = ReleaseDigests.in(store.table());
+        }
+        return digests;
     }
 
     /** The declared indices that wait for their build to begin. */
@@ -322,14 +358,15 @@ public final class ReplicaSchema {
         return List.copyOf(all.keySet());
     }
 
-    public SchemaReport report(long applied, boolean asks) {
+    public SchemaReport report(long applied, boolean asks, String digest) {
         return new SchemaReport(
                 applied,
                 asks,
                 List.copyOf(kinds.indexIds()),
                 List.copyOf(dropping()),
                 stale(Stale.OUTDATED),
-                stale(Stale.MISMATCHED));
+                stale(Stale.MISMATCHED),
+                digest);
     }
 
     List<String> undeclaredData() {

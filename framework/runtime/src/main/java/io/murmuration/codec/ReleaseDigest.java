@@ -1,0 +1,88 @@
+package io.murmuration.codec;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigRenderOptions;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Identifies a release by all classes that its code can reach, other than the JDK's, and by the settings of its
+ * serialization, which include aliases and migrations. It is empty if some classes cannot be found. The classes of each
+ * loader are hashed once, in the background, when a digest is first asked for. Thread-safe.
+ */
+final class ReleaseDigest {
+    private static final Logger LOG = LoggerFactory.getLogger(ReleaseDigest.class);
+
+    private static final List<String> SETTINGS =
+            List.of("pekko.serialization.jackson", "pekko.actor.serializers", "pekko.actor.serialization-bindings");
+
+    private static final Map<ClassLoader, CompletableFuture<String>> BY_LOADER = new WeakHashMap<>();
+
+    private final Set<ClassLoader> loaders = new HashSet<>();
+    private final Config config;
+    private @Nullable CompletableFuture<String> digest;
+
+    /** Covers the loader of the configuration, those of the classes, and their parents. */
+    ReleaseDigest(Config config, ClassLoader configured, Collection<Class<?>> classes) {
+        this.config = config;
+        add(configured);
+        classes.forEach(type -> add(type.getClassLoader()));
+    }
+
+    private void add(@Nullable ClassLoader loader) {
+        if (loader != null && !loader.equals(ClassLoader.getPlatformClassLoader()) && loaders.add(loader)) {
+            add(loader.getParent());
+        }
+    }
+
+    synchronized CompletableFuture<String> get() {
+        if (digest == null) {
+            List<CompletableFuture<String>> parts =
+                    loaders.stream().map(ReleaseDigest::of).toList();
+            digest = CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
+                    .thenApply(done ->
+                            combined(parts.stream().map(CompletableFuture::join).toList()));
+        }
+        return digest;
+    }
+
+    private String combined(List<String> ofLoaders) {
+        List<String> lines = new ArrayList<>(ofLoaders);
+        SETTINGS.stream()
+                .filter(config::hasPath)
+                .forEach(path -> lines.add(path + config.getValue(path).render(ConfigRenderOptions.concise())));
+        return ofLoaders.contains("") ? "" : ClassPathDigest.hash(lines);
+    }
+
+    private static CompletableFuture<String> of(ClassLoader loader) {
+        synchronized (BY_LOADER) {
+            return BY_LOADER.computeIfAbsent(
+                    loader, any -> CompletableFuture.supplyAsync(() -> hash(loader), ReleaseDigest::inBackground));
+        }
+    }
+
+    private static void inBackground(Runnable job) {
+        Thread thread = new Thread(job, "murmuration-release-digest");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static String hash(ClassLoader loader) {
+        try {
+            return ClassPathDigest.of(loader);
+        } catch (IOException | RuntimeException unknown) {
+            LOG.info("this release has no digest, so an invalid index needs rebuild-index ({})", unknown.toString());
+            return "";
+        }
+    }
+}
