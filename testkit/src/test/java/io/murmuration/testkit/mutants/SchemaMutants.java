@@ -67,7 +67,7 @@ final class SchemaMutants {
                         .caughtByUnitTest(SCENARIOS + "anIndexIsNotBuiltWhileAMemberLacksIt"),
                 Mutant.of("leader without an index stays", SOURCE, "a canary destroys it")
                         .patch("core/apply/leader/ReleaseGuard.java", "lacked > 0", "false")
-                        .caughtByUnitTest(SCENARIOS + "aLeaderThatCannotMaintainAnIndexGivesWayToAVoterThatCan"),
+                        .caughtByUnitTest(SCENARIOS + "aLeaderWithoutAnIndexGivesWayToAVoterThatDeclaresIt"),
                 Mutant.of("mismatch of a follower invalidates", SOURCE, "a canary fails all readers")
                         .patch(
                                 "core/apply/leader/SchemaPlanner.java",

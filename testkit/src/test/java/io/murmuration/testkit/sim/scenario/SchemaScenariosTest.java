@@ -109,13 +109,21 @@ final class SchemaScenariosTest {
         assertThat(digests().rebuilt()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aLeaderThatCannotMaintainAnIndexGivesWayToAVoterThatCan(boolean declared) {
+    @Test
+    void aLeaderWithoutAnIndexGivesWayToAVoterThatDeclaresIt() {
+        assertGivesWay(UNINDEXED);
+    }
+
+    @Test
+    void aLeaderWithAnotherFunctionGivesWayToAVoterThatMatches() {
+        assertGivesWay(HALVES);
+    }
+
+    private void assertGivesWay(StateMachine<?> release) {
         SimNode canary = group.follower();
-        group.deploy(declared ? HALVES : UNINDEXED, List.of(canary));
+        long deployedAt = group.leader().machine().applied().index() + 1;
+        group.deploy(release, List.of(canary));
         group.pass(2);
-        long changes = changes();
 
         elect(canary);
         group.ask(new Write(9));
@@ -123,10 +131,11 @@ final class SchemaScenariosTest {
 
         assertThat(group.leader()).isNotSameAs(canary);
         assertThat(group.query(group.leader(), new Round())).isEqualTo(List.of(3, 6, 9));
+        assertThat(group.leader().machine().appliedState().schema().resetAt("notes.round"))
+                .isLessThan(deployedAt);
         group.deploy(THIRDS, List.of(canary));
         assertAllAnswer(3, 6, 9);
         assertThat(digests().rebuilt()).isEmpty();
-        assertThat(changes()).isLessThanOrEqualTo(changes + (declared ? 1 : 0));
     }
 
     /** It alone has the longest log when its peer restarts. */
