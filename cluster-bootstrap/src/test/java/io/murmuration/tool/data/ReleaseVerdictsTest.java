@@ -92,6 +92,20 @@ final class ReleaseVerdictsTest extends DataFiles {
         assertLines(check(diaries.build(), backup), "needs a step: The initial entity of the first kind changes");
     }
 
+    private static StateMachine<?> withCounts(Class<?> number) {
+        return Diaries.diaries().table(Table.of("counts", number)).build();
+    }
+
+    @Test
+    void aTableOfNumbersIsSafeOnlyInAClassThatHoldsThemAll() throws IOException {
+        try (Application first = Diaries.start(withCounts(Integer.class), next(), "")) {
+            Path backup = new FoldedService(first, layout(0), new Random(1)).backUp(next());
+            assertLines(
+                    check(withCounts(Long.class), backup), "safe: The table counts changes from .*Integer to .*Long");
+            assertLines(check(withCounts(Float.class), backup), "needs a step: The table counts changes");
+        }
+    }
+
     @Test
     void reportsChangedKeysWithoutAnyData() throws IOException {
         Path backup = new FoldedService(FIRST, layout(0), new Random(1)).backUp(next());
