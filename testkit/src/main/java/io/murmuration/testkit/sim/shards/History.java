@@ -70,8 +70,14 @@ final class History {
         return mixed;
     }
 
+    /** A discarded dry run of a random fold may have sent other commands from the same entry. */
     History then(long nextHash, Fold folded, Command<?> next, List<TracedService.Parcel> parcels) {
-        return new History(this, length + 1, nextHash, folded.meta().index(), folded, next, List.copyOf(parcels));
+        long withSent = nextHash;
+        for (TracedService.Parcel parcel : parcels) {
+            withSent =
+                    31 * (31 * withSent + parcel.shard()) + parcel.effectKey().hashCode();
+        }
+        return new History(this, length + 1, withSent, folded.meta().index(), folded, next, List.copyOf(parcels));
     }
 
     Duration elapsed() {
