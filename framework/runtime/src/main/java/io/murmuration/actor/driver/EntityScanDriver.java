@@ -239,6 +239,11 @@ final class EntityScanDriver {
 
     /** Tells Log if the fit has changed. On the hot path. */
     void reportFit() {
+        RowTable table = core.appliedState().table();
+        String key = table == null ? null : table.takeUnreadable();
+        if (key != null && found.isEmpty() && (scan == null || lastResult > scannedIndex)) {
+            suspect(key); // A release with the same types has stored it since the scan.
+        }
         failedValue = values.hadAny() || (failedValue && (outdated || values.isRunning()));
         boolean unreadable = failedValue || !found.isEmpty();
         Adoption adoption = adoption();

@@ -410,6 +410,23 @@ final class UnreadableEntitiesTest {
     }
 
     @Test
+    void aQueryThatMeetsAnUnreadableEntityAfterTheScanHoldsTheRollout() {
+        Image<?> image = image(0, key -> false);
+        Member leader = leader(image);
+        Member follower = follower(STRICT, image);
+        follower.driver.receive(new MachineMessage.Committed(List.of(leader.describe()), false));
+        follower.driver.receive(new MachineMessage.Committed(List.of(leader.commit(put(2, "k0", -1))), false));
+        pass(200);
+        assertThat(followersNode.running()).isEmpty();
+
+        follower.driver.receive(new MachineMessage.Read(0, read -> ((Entities<?>) read.state()).find("k0")));
+
+        assertThat(followersNode.running()).containsExactly("g");
+        pass(200);
+        assertThat(follower.finding()).contains("(count 1, first \"k0\")");
+    }
+
+    @Test
     void aTimerThatIsSetAsideStillCountsAsUnreadable() {
         foldOnAllMembers();
         Member follower = follower(STRICT, image(1, key -> true, UNREADABLE_TIMER));

@@ -27,6 +27,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -77,9 +78,10 @@ public final class RowTable implements Cells, StoredRows {
             boolean copiesInitial,
             @Nullable Backing backing,
             @Nullable Guard guard,
-            FoldRules rules) {
+            FoldRules rules,
+            AtomicReference<@Nullable String> unreadable) {
         Context(Codec codec, boolean copiesInitial, @Nullable Backing backing) {
-            this(codec, copiesInitial, backing, null, FoldRules.LATEST);
+            this(codec, copiesInitial, backing, null, FoldRules.LATEST, new AtomicReference<>());
         }
     }
 
@@ -245,13 +247,20 @@ public final class RowTable implements Cells, StoredRows {
 
     /** An equal table for dry runs. Its successors have the guard too. */
     public RowTable guardedBy(Guard guard) {
-        Context guarded = new Context(context.codec(), context.copiesInitial(), context.backing(), guard, rules());
+        Context guarded = new Context(
+                context.codec(), context.copiesInitial(), context.backing(), guard, rules(), context.unreadable());
         return new RowTable(guarded, tree, size, rowBytes, footprint, index);
     }
 
     @Override
     public RowTable under(FoldRules rules) {
-        Context next = new Context(context.codec(), context.copiesInitial(), context.backing(), context.guard(), rules);
+        Context next = new Context(
+                context.codec(),
+                context.copiesInitial(),
+                context.backing(),
+                context.guard(),
+                rules,
+                context.unreadable());
         return knowing(gaps, new RowTable(next, tree, size, rowBytes, footprint, index));
     }
 
@@ -752,11 +761,17 @@ public final class RowTable implements Cells, StoredRows {
         }
     }
 
+    /** Returns the key of a value that any reader has failed to decode since the last call, or null. */
+    public @Nullable String takeUnreadable() {
+        return context.unreadable().get() == null ? null : context.unreadable().getAndSet(null);
+    }
+
     /** Any key of the same relation will do for {@code cell}. */
     private Object decode(byte[] cell, String key, byte[] value) {
         try {
             return context.codec().decodeCell(cell, Row.entityOf(value));
         } catch (Codec.CodecException unknown) {
+            context.unreadable().set(key);
             throw new EntityRefused(
                     "The entity " + key + " cannot be read. " + unknown.getMessage(),
                     new UnreadableEntity(key, unknown));
