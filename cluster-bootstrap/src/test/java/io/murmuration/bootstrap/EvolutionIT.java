@@ -131,7 +131,7 @@ class EvolutionIT {
             old.ask(lend(leader), LONG);
             await(() -> assertThat(result(upgraded.read(Shelf::loans))).containsKey(leader));
             assertThat(failure(upgraded.ask(new Lend("Dune", "cem", 3), LONG)))
-                    .isInstanceOf(NotAppliedException.Unsupported.class);
+                    .isInstanceOf(NotAppliedException.Overloaded.class);
         }
     }
 

@@ -18,7 +18,10 @@ public abstract sealed class NotAppliedException extends MurmurationException {
         super(message);
     }
 
-    /** Time, memory or another resource is short for now. The message names it. Retry after {@link #retryAfter}. */
+    /**
+     * Time, memory or another resource is short for now, or a node lacks the caller's release. The message names it.
+     * Retry after {@link #retryAfter}.
+     */
     public static final class Overloaded extends NotAppliedException {
         private static final long serialVersionUID = 1L;
 
@@ -242,8 +245,9 @@ public abstract sealed class NotAppliedException extends MurmurationException {
     }
 
     /**
-     * The command or query cannot be processed. Either the state machine, on this node or on the leader, has no
-     * function for its class, or it cannot be encoded, or the encoded command cannot be decoded.
+     * The command or query cannot be processed. Either the state machine has no function for its class, or it cannot be
+     * encoded, or the feature level is too low. A request that only the release of another node cannot process fails
+     * with {@link Overloaded}.
      */
     public static final class Unsupported extends NotAppliedException {
         private static final long serialVersionUID = 1L;

@@ -247,6 +247,7 @@ final class Failures {
             case ROLLOUT_HELD ->
                 "The service's nodes run releases that disagree about this command's data, until an operator finishes"
                         + " the rollout.";
+            case RELEASES_MIXED -> "This request needs a release that not all of the service's nodes run yet.";
             case NO_MEMORY_FOR_REQUESTS -> "This node's memory for pending requests is in use.";
             case WAITERS_FULL -> "The service has no room for another waiting query.";
             case ROUTE_CHANGING -> "This node is starting or stopping its replica of the shard.";

@@ -42,6 +42,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -77,6 +78,9 @@ public class GroupCodec implements Codec {
     private static final String ACTIVATE =
             "upgrade all members and let them activate feature level 1, which preserves more values";
 
+    /** The identifier of Pekko's serializer for {@code Integer}. */
+    private static final int INT_SERIALIZER = 19;
+
     private static final String SHARED_MIGRATIONS = "pekko.serialization.jackson.migrations";
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupCodec.class);
@@ -105,6 +109,8 @@ public class GroupCodec implements Codec {
     private final StoredNumbers numbers;
     private final @Nullable FormerInitial formerInitial;
     private final boolean entities;
+    private final boolean ofDefinition;
+    private final ReplyTypes replyTypes;
     private String releaseFacts = "";
     private final ReleaseDigest release;
     private @Nullable ValueJson json;
@@ -146,6 +152,8 @@ public class GroupCodec implements Codec {
                 serialization.system().settings().config(),
                 serialization.system().dynamicAccess().classLoader(),
                 walked.classes());
+        ofDefinition = !types.states().isEmpty();
+        replyTypes = new ReplyTypes(cbor.mapper().getTypeFactory());
 
         escapedText = bound.contains(String.class) ? cbor.form(cbor.mapper().constructType(String.class)) : null;
     }
@@ -173,6 +181,8 @@ public class GroupCodec implements Codec {
         parts = other.parts;
         valueForms = other.valueForms;
         entities = other.entities;
+        ofDefinition = other.ofDefinition;
+        replyTypes = other.replyTypes;
         releaseFacts = other.releaseFacts;
         numbers = other.numbers;
         formerInitial = other.formerInitial;
@@ -679,6 +689,44 @@ public class GroupCodec implements Codec {
             Throwable e = ApplicationErrors.caught(any);
             throw undecodable(encoded.serializer(), encoded.manifest(), e);
         }
+    }
+
+    @Override
+    public boolean isOfDefinition() {
+        return ofDefinition;
+    }
+
+    @Override
+    public boolean isReplyOf(Class<?> query, Object reply) {
+        return replyTypes.declaredBy(query, Query.class).getRawClass().isInstance(reply);
+    }
+
+    @Override
+    public @Nullable Object decodeReply(@Nullable Encoded reply, Class<?> request, Class<?> declaring) {
+        JavaType declared = replyTypes.declaredBy(request, declaring);
+        if (declared.hasRawClass(Void.class) || (reply == null && declared.isJavaLangObject())) {
+            return null;
+        } else if (reply == null) {
+            throw ReplyTypes.mismatch("Void", declared);
+        }
+        if (reply.serializer() == CborSerializer.IDENTIFIER && byDeclaration.containsKey(declared)) {
+            return decodeAs(reply, declared);
+        }
+        // No command of this release may have an Integer any more.
+        boolean isInteger = reply.serializer() == INT_SERIALIZER;
+        return ReplyTypes.converted(isInteger ? BoundEncoder.decode(serialization, reply) : decode(reply), declared);
+    }
+
+    /** A value does not reveal its type arguments, but its manifest does. */
+    private Object decodeAs(Encoded reply, JavaType declared) {
+        JavaType written = formOf(reply.manifest()).type();
+        if (written.equals(declared) || (!written.hasGenericTypes() && !declared.isContainerType())) {
+            return ReplyTypes.converted(decode(reply), declared);
+        } else if (!ReplyTypes.widens(written, declared)) {
+            throw ReplyTypes.mismatch(written.toCanonical(), declared);
+        }
+        String manifest = Objects.requireNonNull(byDeclaration.get(declared)).manifest();
+        return decode(new Encoded(reply.serializer(), manifest, reply.bytes()));
     }
 
     @Override

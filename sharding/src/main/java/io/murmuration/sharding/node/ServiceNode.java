@@ -245,9 +245,14 @@ public final class ServiceNode {
         }
     }
 
+    private static boolean isOfUnknownType(Throwable failure) {
+        return failure instanceof NotAppliedException.Unsupported
+                || RefusalCause.of(failure.getMessage()) == RefusalCause.RELEASES_MIXED;
+    }
+
     private CompletionStage<Void> send(Command<?> report) {
         return ask(report).thenAccept(reply -> agent.answered(report, reply)).exceptionallyCompose(failed -> {
-            if (report instanceof Adopt adopt && Failures.cause(failed) instanceof NotAppliedException.Unsupported) {
+            if (report instanceof Adopt adopt && isOfUnknownType(Failures.cause(failed))) {
                 // A member of the placement group runs 0.2.0, whose map takes any other group for the successor.
                 return ask(new ReportLeaders(adopt.identity(), List.of(new Led(adopt.shard(), adopt.configuration()))));
             }

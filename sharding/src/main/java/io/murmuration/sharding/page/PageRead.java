@@ -6,6 +6,7 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.PageSource;
+import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.sharding.page.PageRequests.AnswerOne;
 import io.murmuration.sharding.page.PageRequests.AnswerPage;
@@ -169,10 +170,12 @@ final class PageRead<R> {
         try {
             result.complete((R) codec.decode(answer));
         } catch (RuntimeException undecodable) {
-            result.completeExceptionally(new NotAppliedException.QueryFailed("The reply to a query of group "
-                    + service.definition().groupName(shard)
-                    + " cannot be decoded on this node; if the members run a later version of the application,"
-                    + " deploy it here too: " + undecodable));
+            result.completeExceptionally(new NotAppliedException.Overloaded(
+                    RefusalCause.RELEASES_MIXED.reason("The reply to a query of group "
+                            + service.definition().groupName(shard)
+                            + " cannot be decoded on this node; if the members run a later version of the application,"
+                            + " deploy it here too: " + undecodable),
+                    RefusalCause.LASTING_DELAY));
         }
     }
 

@@ -127,8 +127,14 @@ public final class PageRequests {
         Query<?> query = (Query<?>) codec.decode(asked.query());
         List<Page.Entry<Object>> entries = new ArrayList<>();
         for (int at = 0; at < asked.keys().size(); at++) {
-            entries.add(new Page.Entry<>(
-                    asked.keys().get(at), codec.decode(asked.values().get(at))));
+            String key = asked.keys().get(at);
+            try {
+                entries.add(new Page.Entry<>(key, codec.decode(asked.values().get(at))));
+            } catch (RuntimeException undecodable) {
+                // With the sentence of RefusalCause.VALUE_UNREADABLE, so that the other members are asked.
+                throw new EntityRefused(
+                        "The entity " + key + " cannot be read. " + undecodable.getMessage(), undecodable);
+            }
         }
         return new Answered(
                 codec.encodeAnswer(answer(application, query, new Page<>(entries, asked.next())), query), 0);

@@ -54,6 +54,12 @@ public enum RefusalCause {
     ROLLOUT_HELD(
             "Stored values of .* may have fields that the leader's release would drop\\..*",
             "The command's result uses .*, which the release on \\S+ lacks.*"),
+    /** A member cannot decode a query, or has no function for it. */
+    QUERY_UNKNOWN("(\\S+|A member) cannot answer the query: .*"),
+    /** The release of the node that has answered cannot decode an entity or row. */
+    VALUE_UNREADABLE(refused("The (entity|row) .* cannot be read\\. .*")),
+    /** A request or its reply has a type, a field or a value that the release of another node lacks. */
+    RELEASES_MIXED,
     LOG_FULL,
     /** A command would be late, because the leader's queue waits for a slow fold, the quorum or the like. */
     QUEUE_HELD,
@@ -146,7 +152,8 @@ public enum RefusalCause {
                                 Math.max(DELAY_MILLIS_MIN, Math.min(Long.parseLong(stated.group(1)), DELAY_MILLIS_MAX)))
                         : LASTING_DELAY;
             }
-            case NO_MEMORY_FOR_DATA, NO_DISK_SPACE, STATE_NOT_UPGRADED, FOLD_UNFINISHED, ROLLOUT_HELD -> LASTING_DELAY;
+            case NO_MEMORY_FOR_DATA, NO_DISK_SPACE, STATE_NOT_UPGRADED, FOLD_UNFINISHED, ROLLOUT_HELD, RELEASES_MIXED ->
+                LASTING_DELAY;
             default -> isOfBrokenIndex(reason) ? LASTING_DELAY : otherwise;
         };
     }
@@ -162,6 +169,11 @@ public enum RefusalCause {
     public static @Nullable String ofCall(@Nullable String failure) {
         Matcher refusal = INVALID_CALL.matcher(String.valueOf(failure));
         return refusal.lookingAt() ? refusal.group("cause") : null;
+    }
+
+    /** Whether a member with another release may answer a query that has failed for this cause. */
+    public boolean isOfOneRelease() {
+        return this == QUERY_UNKNOWN || this == VALUE_UNREADABLE;
     }
 
     /** Whether this concerns the limit, a bound or the position of a page, which the caller chooses. */
@@ -181,6 +193,9 @@ public enum RefusalCause {
                     STATE_NOT_UPGRADED,
                     FOLD_UNFINISHED,
                     ROLLOUT_HELD,
+                    QUERY_UNKNOWN,
+                    VALUE_UNREADABLE,
+                    RELEASES_MIXED,
                     LOG_FULL,
                     QUEUE_HELD,
                     NO_MEMORY_FOR_REQUESTS,

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,8 @@ public final class Client {
     private final String group;
     /** Created on the first remote query. A voter rarely sends those. */
     private @Nullable QueryTracker queries;
+
+    private Predicate<String> isOfOneRelease = reason -> false;
 
     private List<String> nodes;
 
@@ -128,10 +131,15 @@ public final class Client {
         return proceed(now, out);
     }
 
+    /** Names the reasons after which a member with another release may still answer a query. Call it first. */
+    public void askOthersAfter(Predicate<String> reason) {
+        isOfOneRelease = reason;
+    }
+
     private QueryTracker queries() {
         QueryTracker known = queries;
         if (known == null) {
-            known = new QueryTracker(settings, new UUID(random.nextLong(), random.nextLong()));
+            known = new QueryTracker(settings, new UUID(random.nextLong(), random.nextLong()), isOfOneRelease);
             queries = known;
             aimQueries();
         }

@@ -322,7 +322,7 @@ final class CommandTracker {
                 remove(command);
                 out.add(tooLate(command.request, refused.leader(), now));
             } else if (open && refused.refusal() == ClientRpc.Refusal.UNKNOWN_TYPE) {
-                unsupported(command, from, now, out);
+                unsupported(command, from, refused, now, out);
             } else if (open) {
                 current = !late;
                 inFlight.release(command);
@@ -346,10 +346,14 @@ final class CommandTracker {
     }
 
     /** Fails the command now: a later leader may know its type, but there is no telling when one is elected. */
-    private void unsupported(PendingCommand command, String leader, long now, List<Effect> out) {
+    private void unsupported(
+            PendingCommand command, String leader, ClientRpc.Refused refused, long now, List<Effect> out) {
         remove(command);
         if (command.copies.mayTakeEffect()) {
             unknown(command, now, "the current leader does not know its type", out);
+        } else if (refused.isForTypes()) {
+            Failure failure = refused.isOfMixedReleases() ? Failure.RELEASES_MIXED : Failure.TYPE_UNKNOWN;
+            fail(command, failure, ErrorMessages.undecodable(settings.group(), leader, command), out);
         } else {
             fail(command, Failure.UNSUPPORTED, ErrorMessages.unknownType(settings.group(), leader, command), out);
         }

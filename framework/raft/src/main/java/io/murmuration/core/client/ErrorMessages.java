@@ -212,14 +212,18 @@ final class ErrorMessages {
         if (SystemCommand.of(command.command) != null) {
             return "The feature level of group " + group + " is too low for this request, so it was not logged.";
         }
-        return leader + ", the leader of group " + group + ", or another member cannot decode this command of type "
-                + command.command.manifest()
-                + ", so it was not logged. If the type, one of its components or an enum constant is new, deploy it to"
-                + " all members first. Otherwise check the group's name and the leader's log."
+        return undecodable(group, leader, command)
                 + (SourcedCommand.hasCaller(command.command)
                         ? " Recording its caller also needs feature level 7. Upgrade all members to 0.5.0 or later and"
                                 + " unset murmuration.feature-level-max, or remove HttpApi.recordingCallers."
                         : "");
+    }
+
+    static String undecodable(String group, String leader, PendingCommand command) {
+        return leader + ", the leader of group " + group + ", or another member cannot decode this command of type "
+                + command.command.manifest()
+                + ", so it was not logged. If the type, one of its components or an enum constant is new, deploy it to"
+                + " all members first. Otherwise check the group's name and the leader's log.";
     }
 
     static String replicaDown(String group, String why) {

@@ -16,6 +16,10 @@ public enum Failure {
     NO_LEADER,
     /** The leader does not know the type of the command. */
     UNSUPPORTED,
+    /** The leader cannot decode the command, and all members run its release. */
+    TYPE_UNKNOWN,
+    /** A member cannot decode the command, and the members' releases differ. */
+    RELEASES_MIXED,
     /** The command was refused because its session had ended, and the deadline passed before a retry was applied. */
     SESSION_ENDED,
     /** The group is stopping on this node, or the replica that a read needs is not running. */

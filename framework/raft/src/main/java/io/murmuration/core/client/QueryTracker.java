@@ -49,6 +49,9 @@ final class QueryTracker {
     /** The queries that are waiting for a reply or for their next attempt. */
     private final TreeSet<Asked> timers = new TreeSet<>(Asked.BY_TIMER);
 
+    /** Whether a member with another release may answer a query that has failed for a reason. */
+    private final Predicate<String> isOfOneRelease;
+
     private List<String> nodes;
     private @Nullable String preferred;
     private @Nullable String lastAnswered;
@@ -82,7 +85,8 @@ final class QueryTracker {
     private final Set<Asked> unsentPolls = new LinkedHashSet<>();
     private final PollRate pollRate = new PollRate();
 
-    QueryTracker(ClientSettings settings, UUID gatewayId) {
+    QueryTracker(ClientSettings settings, UUID gatewayId, Predicate<String> isOfOneRelease) {
+        this.isOfOneRelease = isOfOneRelease;
         this.settings = settings;
         this.gatewayId = gatewayId;
         this.nodes = settings.members();
@@ -126,7 +130,9 @@ final class QueryTracker {
         int backoffs;
         /** The latest refusal, or null. */
         ClientRpc.@Nullable QueryRefused refused;
-        /** The answer of a node that is too old to look up a key. It counts once the other nodes have been tried. */
+        /**
+         * The answer of a node whose release cannot serve the query. It counts once the other nodes have been tried.
+         */
         Effect.@Nullable QueryAnswer declined;
 
         Asked(Request request, Encoded query) {
@@ -339,10 +345,10 @@ final class QueryTracker {
             progress.put(from, new Progress(asked.sentAt, now));
         }
         Effect.QueryAnswer result = new Effect.QueryAnswer(asked.request.number(), answer.index(), answer.reply());
-        boolean tooOld = KeyedCommand.isKeyed(asked.query)
-                && answer.index() == 0
-                && answer.reply() instanceof ClientRpc.Reply.Declined;
-        if (!tooOld) {
+        boolean ofRelease = answer.index() == 0
+                && answer.reply() instanceof ClientRpc.Reply.Declined declined
+                && (KeyedCommand.isKeyed(asked.query) || isOfOneRelease.test(declined.reason()));
+        if (!ofRelease) {
             remove(asked);
             out.add(result);
         } else if (asked.waiting && from.equals(asked.node)) {

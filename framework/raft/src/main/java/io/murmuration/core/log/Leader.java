@@ -245,18 +245,31 @@ final class Leader {
     /** Refuses the commands that cannot be decoded: replicas never skip a committed entry, so one would stop them. */
     private Propose known(String node, Propose message, long now) {
         List<Long> unknown = new ArrayList<>(0);
+        List<Long> inactive = new ArrayList<>(0);
         for (Proposal each : message.proposals()) {
             Encoded command = SourcedCommand.unwrap(each.command());
-            if (!isActive(command) || !isKnown(command, now) || losesCaller(each)) {
-                unknown.add(each.sequence());
+            if (!isActive(command) || losesCaller(each)) {
+                inactive.add(each.sequence());
+            } else if (!isKnown(command, now)) {
+                (SystemCommand.of(command) == null ? unknown : inactive).add(each.sequence());
             }
         }
-        if (unknown.isEmpty()) {
+        if (unknown.isEmpty() && inactive.isEmpty()) {
             return message;
         }
-        refuse(node, new Refused(message.gatewayId(), message.batch(), unknown, Refusal.UNKNOWN_TYPE, own(), true));
+        if (!unknown.isEmpty()) {
+            refuse(
+                    node,
+                    Refused.forTypes(
+                            message.gatewayId(), message.batch(), unknown, versions.areMixed(state.members())));
+        }
+        if (!inactive.isEmpty()) {
+            refuse(
+                    node,
+                    new Refused(message.gatewayId(), message.batch(), inactive, Refusal.UNKNOWN_TYPE, own(), true));
+        }
         List<Proposal> known = message.proposals().stream()
-                .filter(each -> !unknown.contains(each.sequence()))
+                .filter(each -> !unknown.contains(each.sequence()) && !inactive.contains(each.sequence()))
                 .toList();
         return new Propose(message.gatewayId(), message.batch(), message.session(), message.lowest(), known);
     }

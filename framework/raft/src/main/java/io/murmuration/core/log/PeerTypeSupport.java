@@ -23,6 +23,8 @@ import java.util.function.Predicate;
 final class PeerTypeSupport {
 
     private final Set<String> own;
+    private final Set<String> announced;
+    private final Set<Peer> differing = new HashSet<>();
     private final Function<Encoded, Set<String>> partsOf;
     private final Map<Peer, Set<String>> lacking = new HashMap<>();
 
@@ -31,6 +33,7 @@ final class PeerTypeSupport {
         if (!own.isEmpty()) {
             own.addAll(settings.capabilities().typeParts());
         }
+        this.announced = CapabilityAnnouncement.of(settings).names();
         this.partsOf = settings.capabilities().partsOf();
     }
 
@@ -48,11 +51,21 @@ final class PeerTypeSupport {
                 .map(VoterTypes::listingOf)
                 .filter(listing -> own.contains(listing) && !names.contains(listing))
                 .forEach(lacks::add);
+        if (lacks.isEmpty() && announced.containsAll(names)) {
+            differing.remove(peer);
+        } else {
+            differing.add(peer);
+        }
         if (lacks.isEmpty()) {
             lacking.remove(peer);
         } else {
             lacking.put(peer, lacks);
         }
+    }
+
+    /** Whether a member lacks anything of this release, or has more. */
+    boolean areMixed(Members members) {
+        return members.everyone().anyMatch(differing::contains);
     }
 
     Set<String> lackedBy(Peer peer) {

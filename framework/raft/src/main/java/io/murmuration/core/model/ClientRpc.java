@@ -109,6 +109,24 @@ public sealed interface ClientRpc extends Rpc {
             return refusal == Refusal.OVERLOADED && leader == null && surely;
         }
 
+        /**
+         * A member cannot decode the commands, although the feature level allows them. The lack of a name marks that
+         * the members' releases differ, and an empty one that they do not.
+         */
+        public static Refused forTypes(UUID gatewayId, long batch, List<Long> sequences, boolean mixed) {
+            return new Refused(gatewayId, batch, sequences, Refusal.UNKNOWN_TYPE, mixed ? null : "", true);
+        }
+
+        /** {@return whether this comes from {@link #forTypes}} */
+        public boolean isForTypes() {
+            return refusal == Refusal.UNKNOWN_TYPE && (leader == null || leader.isEmpty());
+        }
+
+        /** {@return whether this comes from {@link #forTypes}, of members whose releases differ} */
+        public boolean isOfMixedReleases() {
+            return refusal == Refusal.UNKNOWN_TYPE && leader == null;
+        }
+
         /** Asks for the {@link Deadlines} of queued commands. It names no message, so an older Gateway ignores it. */
         public static Refused askingForDeadlines(UUID gatewayId, List<Long> sequences) {
             return new Refused(gatewayId, 0, sequences, Refusal.OVERLOADED, null, false);

@@ -187,6 +187,39 @@ public interface Codec {
     }
 
     /**
+     * Decodes a reply or rejection, which another release may have declared with another type.
+     *
+     * @param reply null if the fold has returned none
+     * @param request the class of the caller's command or query
+     * @param declaring the interface whose type argument the value must have, such as {@code Command}
+     * @return the value, widened if necessary; null for {@code Void}
+     * @throws CodecException if it cannot be decoded, or does not have that type
+     */
+    default @Nullable Object decodeReply(@Nullable Encoded reply, Class<?> request, Class<?> declaring) {
+        return reply == null ? null : decode(reply);
+    }
+
+    /**
+     * Returns whether a decoded value has the class that a query declares.
+     *
+     * @param query the class of the query
+     * @param reply the value
+     * @return false if it needs {@link #decodeReply}
+     */
+    default boolean isReplyOf(Class<?> query, Object reply) {
+        return true;
+    }
+
+    /**
+     * Returns whether this codec comes from the group's definition, and not from a client's list of types.
+     *
+     * @return true if members that run this release would take all its requests
+     */
+    default boolean isOfDefinition() {
+        return false;
+    }
+
+    /**
      * Returns the types and parts that a member must know to decode a command.
      *
      * @param command a command that this node can decode

@@ -142,6 +142,17 @@ class HonestOutcomesTest {
     }
 
     @Test
+    void saysWhetherTheMembersReleasesDifferIfOneLacksTheType() {
+        driver.ask(TIMEOUT);
+        driver.refuse("n2", driver.sent(Propose.class), Refusal.UNKNOWN_TYPE, null, true);
+        assertThat(driver.failed().failure()).isEqualTo(Failure.RELEASES_MIXED);
+
+        driver.ask(TIMEOUT);
+        driver.refuse("n2", driver.sent(Propose.class), Refusal.UNKNOWN_TYPE, "", true);
+        assertThat(driver.failed().failure()).isEqualTo(Failure.TYPE_UNKNOWN);
+    }
+
+    @Test
     void failsAsUnknownIfOnlyTheSecondLeaderDoesNotKnowTheCommandType() {
         driver.ask(TIMEOUT);
         driver.sent(Propose.class);

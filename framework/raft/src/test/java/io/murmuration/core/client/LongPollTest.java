@@ -20,7 +20,9 @@ final class LongPollTest {
     private static final UUID ID = new UUID(1, 2);
 
     private final QueryTracker tracker = new QueryTracker(
-            new ClientSettings("g", "client", List.of("a", "b", "c"), Duration.ofNanos(T), 1 << 20), ID);
+            new ClientSettings("g", "client", List.of("a", "b", "c"), Duration.ofNanos(T), 1 << 20),
+            ID,
+            reason -> false);
     private long number;
 
     private List<Effect> ask(Encoded query) {

@@ -289,8 +289,7 @@ class LogLeaderTest {
                 Logs.GATEWAY, new ClientRpc.Propose(Logs.GATEWAY_ID, 1, 1, 1, List.of(known, unknown)), START));
         log.flush(0);
 
-        assertThat(refused)
-                .containsExactly(new Refused(Logs.GATEWAY_ID, 1, List.of(3L), Refusal.UNKNOWN_TYPE, "l", true));
+        assertThat(refused).containsExactly(Refused.forTypes(Logs.GATEWAY_ID, 1, List.of(3L), false));
         assertThat(log.last()).isEqualTo(id(2, 1));
     }
 
@@ -320,8 +319,7 @@ class LogLeaderTest {
         log.receive(peer("b"), new TypesKnown(3, 9, Set.of("Old", "New")), 0);
         List<ClientRpc> upgradedNext = answers(log.propose(Logs.GATEWAY, typed(4, "New"), START));
 
-        assertThat(twoOfThree)
-                .containsExactly(new Refused(Logs.GATEWAY_ID, 2, List.of(2L), Refusal.UNKNOWN_TYPE, "l", true));
+        assertThat(twoOfThree).containsExactly(Refused.forTypes(Logs.GATEWAY_ID, 2, List.of(2L), true));
         assertThat(List.of(oneOfThree, former, upgradedNext)).allMatch(List::isEmpty);
     }
 

@@ -3,6 +3,7 @@ package io.murmuration.actor.dispatch;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A request's pending result. Thread-safe; only the first claimant can complete it. */
@@ -12,6 +13,8 @@ public final class PendingResult {
     private @Nullable Observer observer;
     private @Nullable Runnable release;
     private boolean asksForEntry;
+    private Class<?> request = Object.class;
+    private @Nullable Function<Throwable, @Nullable CompletionStage<?>> recovery;
 
     /** Learns the outcome before the caller does, whose continuations may block. It must not throw. */
     @FunctionalInterface
@@ -37,6 +40,23 @@ public final class PendingResult {
 
     public boolean asksForEntry() {
         return asksForEntry;
+    }
+
+    /** Names the command or query, whose declared type the reply must have. Call it before the request is submitted. */
+    public PendingResult answering(Class<?> type) {
+        request = type;
+        return this;
+    }
+
+    /** {@code Object} for a request of the framework. */
+    public Class<?> request() {
+        return request;
+    }
+
+    /** Lets another attempt replace a failure, unless the function returns null. Call it before the submission. */
+    public PendingResult recoveringWith(Function<Throwable, @Nullable CompletionStage<?>> attempt) {
+        recovery = attempt;
+        return this;
     }
 
     private void report(@Nullable Throwable failure) {
@@ -91,6 +111,18 @@ public final class PendingResult {
         }
 
         public void fail(Throwable failure) {
+            CompletionStage<?> attempt = result.recovery == null ? null : result.recovery.apply(failure);
+            if (attempt != null) {
+                result.recovery = null;
+                attempt.whenComplete((value, next) -> {
+                    if (next == null) {
+                        complete(value);
+                    } else {
+                        fail(next);
+                    }
+                });
+                return;
+            }
             result.report(failure);
             result.future.completeExceptionally(failure);
         }

@@ -39,6 +39,7 @@ import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.machine.internal.RefusalCause;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -208,6 +209,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         this.completions = new CompletionDispatcher(context.callers());
         this.answers = new AnswerWindow(context.memory().pool(MemoryUse.ANSWERS));
         this.client = new Client(context.client(), context.random());
+        client.askOthersAfter(reason -> RefusalCause.of(reason).isOfOneRelease());
         client.recovering(evaluator != null);
         this.crowd = context.client().crowd();
         this.usage = evaluator == null
@@ -757,16 +759,13 @@ public final class GatewayDriver implements ClientDriver.Host {
         String cause = unknown || unserved ? incompatibility() : "";
         if (cause.isEmpty()) {
             String own = unknown || unserved ? releases.own() : "";
-            return own.isEmpty()
-                    ? ResultTranslator.exception(fail, lastFailure, group)
-                    : reworded(fail, fail.sentence() + " " + own);
+            return own.isEmpty() ? replies.exception(fail, lastFailure) : reworded(fail, fail.sentence() + " " + own);
         }
         return reworded(fail, cause + " " + (unknown ? fail.sentence() : "This request had no effect."));
     }
 
     private RuntimeException reworded(Effect.Fail fail, String sentence) {
-        return ResultTranslator.exception(
-                new Effect.Fail(fail.number(), fail.failure(), sentence, fail.retryAfter()), "", group);
+        return replies.exception(new Effect.Fail(fail.number(), fail.failure(), sentence, fail.retryAfter()), "");
     }
 
     private String incompatibility() {

@@ -36,6 +36,7 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.DropControl;
 import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.spi.Ancestry;
 import io.murmuration.spi.CallObserver;
@@ -127,8 +128,16 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
                         false,
                         call.askedAt(),
                         call.deadline(),
-                        call.outcome(),
+                        call.outcome().recoveringWith(failure -> askOthers(query, call, failure)),
                         outcome -> submitter.forward(query, call, outcome)));
+    }
+
+    /** A member with another release may read the entity or row that this one cannot. */
+    private @Nullable CompletionStage<?> askOthers(Query<?> query, RequestSubmitter.Call call, Throwable failure) {
+        long left = call.deadline() - submitter.port().nanos();
+        boolean unreadable = failure instanceof NotAppliedException.QueryFailed
+                && RefusalCause.of(failure.getMessage()) == RefusalCause.VALUE_UNREADABLE;
+        return unreadable && left > 0 ? submitter.query(query, Duration.ofNanos(left)) : null;
     }
 
     @Override

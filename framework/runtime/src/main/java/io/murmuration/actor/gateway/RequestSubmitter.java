@@ -141,20 +141,20 @@ public final class RequestSubmitter {
                 return tooLarge(keyed.command());
             }
             return keyed.spellings().size() == 1
-                    ? proposeKeyed(source, keyed, now, now + nanos)
-                    : spelledKeys.ask(source, keyed, featureLevel.getAsInt(), now, now + nanos);
+                    ? proposeKeyed(source, type, keyed, now, now + nanos)
+                    : spelledKeys.ask(source, type, keyed, featureLevel.getAsInt(), now, now + nanos);
         }
         Encodings encodings = prepared.encodings();
         // Choose the encoding before sending: a second attempt in another encoding would overtake later commands.
         Encoded base = encodings.base();
         if (featureLevel.getAsInt() >= FeatureLevel.TAGGED_ENCODING) {
-            return propose(source, encodings.exact(), now, now + nanos);
+            return propose(source, type, encodings.exact(), now, now + nanos);
         }
         if (base != null) {
-            return propose(source, base, now, now + nanos);
+            return propose(source, type, base, now, now + nanos);
         }
         return explained(
-                propose(source, encodings.exact(), now, now + nanos),
+                propose(source, type, encodings.exact(), now, now + nanos),
                 " This value also needs feature level 1" + WHEN_ACTIVE + " Without it: " + encodings.whyNoBase());
     }
 
@@ -176,9 +176,10 @@ public final class RequestSubmitter {
                 : new GatewayMessage.Query(query.encoded(), true, call.askedAt(), call.deadline(), call.outcome());
     }
 
-    <R> CompletionStage<R> proposeKeyed(@Nullable Source source, KeyedCommand keyed, long askedAt, long deadline) {
+    <R> CompletionStage<R> proposeKeyed(
+            @Nullable Source source, Class<?> type, KeyedCommand keyed, long askedAt, long deadline) {
         boolean active = featureLevel.getAsInt() >= FeatureLevel.MANAGED_STATE;
-        CompletionStage<R> sent = send(source, keyed.wrapped(), askedAt, deadline);
+        CompletionStage<R> sent = send(source, type, keyed.wrapped(), askedAt, deadline);
         return active ? sent : explained(sent, " An idempotency key also needs feature level 3" + WHEN_ACTIVE);
     }
 
@@ -213,15 +214,17 @@ public final class RequestSubmitter {
         return result;
     }
 
-    private <R> CompletionStage<R> propose(@Nullable Source source, Encoded command, long askedAt, long deadline) {
+    private <R> CompletionStage<R> propose(
+            @Nullable Source source, Class<?> type, Encoded command, long askedAt, long deadline) {
         if (command.size() > settings.commandBytesMax()) {
             return tooLarge(command);
         }
-        return send(source, command, askedAt, deadline);
+        return send(source, type, command, askedAt, deadline);
     }
 
-    private <R> CompletionStage<R> send(@Nullable Source source, Encoded command, long askedAt, long deadline) {
-        PendingResult result = new PendingResult();
+    private <R> CompletionStage<R> send(
+            @Nullable Source source, Class<?> type, Encoded command, long askedAt, long deadline) {
+        PendingResult result = new PendingResult().answering(type);
         boolean fromShard = source instanceof Source.Dependency;
         if (fromShard) {
             result.askForEntry();
@@ -248,7 +251,7 @@ public final class RequestSubmitter {
         } catch (NotAppliedException unsendable) {
             return refuseQuery(unsendable);
         }
-        return tell(new GatewayMessage.Query(encoded, false, now, now + nanos, new PendingResult()));
+        return tell(new GatewayMessage.Query(encoded, false, now, now + nanos, resultOf(query)));
     }
 
     /** Starts a wait for a condition or, without one, for another version. */
@@ -262,14 +265,17 @@ public final class RequestSubmitter {
         } catch (NotAppliedException unsendable) {
             return CompletableFuture.failedFuture(unsendable);
         }
-        return this.<T>tell(
-                        new GatewayMessage.Await(encoded, condition, version, now, now + nanos, new PendingResult()))
+        return this.<T>tell(new GatewayMessage.Await(encoded, condition, version, now, now + nanos, resultOf(query)))
                 .toCompletableFuture();
     }
 
     /** Resubmits a query that this node's replica cannot answer, for another node. Runs application code. */
     void forward(Query<?> query, Call call, PendingResult outcome) {
-        forward(() -> encode(query), false, call, outcome);
+        forward(() -> encode(query), false, call, outcome.answering(SealedTypes.classOf(query)));
+    }
+
+    private static PendingResult resultOf(Query<?> query) {
+        return new PendingResult().answering(SealedTypes.classOf(query));
     }
 
     private void forward(Supplier<Encoded> query, boolean internal, Call call, PendingResult outcome) {

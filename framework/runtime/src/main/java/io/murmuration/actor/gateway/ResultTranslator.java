@@ -4,11 +4,15 @@ import io.murmuration.DeclinedException;
 import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
 import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.actor.dispatch.ReleaseErrors;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.client.Failure;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.text.Remedy;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.Rejects;
 import io.murmuration.machine.internal.FromEntry;
 import io.murmuration.machine.internal.RefusalCause;
 import java.time.Duration;
@@ -42,7 +46,7 @@ final class ResultTranslator {
         if (answer.reply() instanceof Reply.Replied replied) {
             decode(replied, id, index, caller);
         } else if (answer.reply() instanceof Reply.Declined declined) {
-            caller.fail(new NotAppliedException.Rejected(declined.reason(), index, valueOf(declined)));
+            caller.fail(new NotAppliedException.Rejected(declined.reason(), index, valueOf(declined, caller)));
         } else if (answer.reply() instanceof Reply.Aborted aborted) {
             caller.fail(
                     switch (aborted.cause()) {
@@ -72,28 +76,27 @@ final class ResultTranslator {
     }
 
     /** A rejection stays one if this node cannot decode its value. */
-    private @Nullable Object valueOf(Reply.Declined declined) {
+    private @Nullable Object valueOf(Reply.Declined declined, PendingResult.Claim caller) {
         try {
-            return declined.value() == null ? null : codec.decode(declined.value());
+            return declined.value() == null
+                    ? null
+                    : codec.decodeReply(declined.value(), caller.result().request(), Rejects.class);
         } catch (RuntimeException undecodable) {
             return null;
         }
     }
 
     private void decode(Reply.Replied replied, @Nullable UUID id, long index, PendingResult.Claim caller) {
-        if (replied.isVoid()) {
-            caller.complete(null);
-            return;
-        }
         Object value;
         try {
-            value = codec.decode(replied.value());
+            value = codec.decodeReply(
+                    replied.isVoid() ? null : replied.value(), caller.result().request(), Command.class);
         } catch (RuntimeException undecodable) {
             caller.fail(replyLost(index, "cannot be decoded on this node: " + undecodable.getMessage()));
             return;
         }
         caller.complete(
-                caller.result().asksForEntry()
+                value != null && caller.result().asksForEntry()
                         ? new FromEntry.Logged<>(Objects.requireNonNull(id), index, value)
                         : value);
     }
@@ -117,16 +120,14 @@ final class ResultTranslator {
         if (answer.reply() instanceof Reply.Replied replied) {
             Object value;
             try {
-                value = codec.decode(replied.value());
+                value = codec.decodeReply(replied.value(), caller.result().request(), Query.class);
             } catch (RuntimeException undecodable) {
-                caller.fail(new NotAppliedException.QueryFailed("The reply to a query of group " + group
-                        + " cannot be decoded on this node; if the members run a later version of the application,"
-                        + " deploy it here too: " + QueryEvaluator.describe(undecodable)));
+                caller.fail(ReleaseErrors.ofReply(group, QueryEvaluator.describe(undecodable)));
                 return;
             }
             caller.complete(value);
         } else if (answer.reply() instanceof Reply.Declined declined) {
-            caller.fail(new NotAppliedException.QueryFailed(declined.reason()));
+            caller.fail(ReleaseErrors.ofQuery(declined.reason(), codec));
         } else if (answer.reply() instanceof Reply.Unencodable lost) {
             caller.fail(new NotAppliedException.QueryFailed(lost.why()));
         } else {
@@ -141,7 +142,7 @@ final class ResultTranslator {
      * @param fail the failure from the client core
      * @param trouble why this node's replica last stopped, if no command has completed since; otherwise empty
      */
-    static RuntimeException exception(Effect.Fail fail, String trouble, String group) {
+    RuntimeException exception(Effect.Fail fail, String trouble) {
         String problem = Remedy.named(fail.sentence(), group);
         boolean waited = fail.failure() == Failure.UNKNOWN || fail.failure() == Failure.NO_LEADER;
         String sentence = waited && !trouble.isEmpty()
@@ -158,6 +159,8 @@ final class ResultTranslator {
             case NO_LEADER -> new NotAppliedException.NoLeader(sentence);
             case DECLINED -> new DeclinedException(sentence);
             case UNSUPPORTED -> new NotAppliedException.Unsupported(sentence);
+            case TYPE_UNKNOWN -> ReleaseErrors.ofCommand(sentence, codec);
+            case RELEASES_MIXED -> ReleaseErrors.temporary(sentence);
             case CLOSED -> new NotAppliedException.Closed(sentence);
             case UNKNOWN -> new OutcomeUnknownException(sentence);
         };

@@ -39,8 +39,9 @@ final class SpelledKeys {
     }
 
     /** {@code level} is the feature level of this node's replica, or 0 without one. */
-    <R> CompletionStage<R> ask(@Nullable Source source, KeyedCommand keyed, int level, long askedAt, long deadline) {
-        PendingResult result = new PendingResult();
+    <R> CompletionStage<R> ask(
+            @Nullable Source source, Class<?> type, KeyedCommand keyed, int level, long askedAt, long deadline) {
+        PendingResult result = new PendingResult().answering(type);
         Attempt attempt = new Attempt(source, keyed, askedAt, deadline, new PendingResult.Claim(result));
         if (level == FeatureLevel.BASE ? refused : level < FeatureLevel.CHECKED_REPLAY) {
             attempt.lookUpInTurn();
@@ -67,14 +68,16 @@ final class SpelledKeys {
         }
 
         void proposeOrLookUp() {
-            submitter.proposeKeyed(source, keyed, askedAt, deadline).whenComplete((reply, failure) -> {
-                if (failure instanceof NotAppliedException.Unsupported) {
-                    refused = true;
-                    lookUpInTurn();
-                } else {
-                    end(reply, failure);
-                }
-            });
+            submitter
+                    .proposeKeyed(source, caller.result().request(), keyed, askedAt, deadline)
+                    .whenComplete((reply, failure) -> {
+                        if (failure instanceof NotAppliedException.Unsupported) {
+                            refused = true;
+                            lookUpInTurn();
+                        } else {
+                            end(reply, failure);
+                        }
+                    });
         }
 
         /** Waits for this node's previous call with the key, which the read would miss. */
@@ -104,7 +107,9 @@ final class SpelledKeys {
                     refused = !all;
                     KeyedCommand logged =
                             all ? keyed : new KeyedCommand(keyed.key(), keyed.fingerprint(), keyed.command());
-                    submitter.proposeKeyed(source, logged, askedAt, deadline).whenComplete(this::end);
+                    submitter
+                            .proposeKeyed(source, caller.result().request(), logged, askedAt, deadline)
+                            .whenComplete(this::end);
                 }
             });
         }

@@ -1,6 +1,7 @@
 package io.murmuration.actor.wait;
 
 import io.murmuration.NotAppliedException;
+import io.murmuration.actor.dispatch.ReleaseErrors;
 import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
@@ -10,6 +11,7 @@ import io.murmuration.core.wait.Answer;
 import io.murmuration.core.wait.QueryReader;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.ApplicationErrors;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the replies of queries into {@link Answer}s. It runs application code, so never on the Gateway's thread. */
@@ -41,9 +43,8 @@ final class Answers {
             return value(reply, encoded, version != null ? version : AnswerVersion.of(reply, encoded, codec));
         } catch (Throwable any) {
             Throwable undecodable = ApplicationErrors.caught(any);
-            return new Answer.Failed("The reply to a query of group " + group + " cannot be decoded on this node; if"
-                    + " the members run a later version of the application, deploy it here too: "
-                    + describe(undecodable));
+            return new Answer.Failed(String.valueOf(
+                    ReleaseErrors.ofReply(group, describe(undecodable)).getMessage()));
         }
     }
 
@@ -51,6 +52,22 @@ final class Answers {
     Object owned(Answer.Value answer) {
         Object shared = answer.shared();
         return shared != null ? shared : codec.decode(answer.encoded());
+    }
+
+    /** Like {@link #owned}, for a caller whose release may declare another type than that of the sender. */
+    Object ownedBy(Class<?> query, Answer.Value answer) {
+        Object shared = answer.shared();
+        try {
+            return shared != null && codec.isReplyOf(query, shared)
+                    ? shared
+                    : Objects.requireNonNull(codec.decodeReply(answer.encoded(), query, Query.class));
+        } catch (Codec.CodecException mismatch) {
+            throw ReleaseErrors.ofReply(group, describe(mismatch));
+        }
+    }
+
+    NotAppliedException failure(Answer.Failed failed) {
+        return ReleaseErrors.ofQuery(failed.why(), codec);
     }
 
     private Answer.Value value(Object reply, Encoded encoded, String version) {
@@ -112,8 +129,11 @@ final class Answers {
                 return new Answer.Failed(String.valueOf(failed.getMessage()));
             } catch (Throwable any) {
                 Throwable thrown = ApplicationErrors.caught(any);
-                return new Answer.Failed("A waiting query of group " + group + " cannot be decoded by a member, or its"
-                        + " reply cannot be encoded. Fix its types, or deploy members first: " + describe(thrown));
+                return new Answer.Failed(
+                        query == null
+                                ? "A member cannot answer the query: " + describe(thrown)
+                                : "The reply to a waiting query of group " + group
+                                        + " cannot be encoded. Fix its type: " + describe(thrown));
             } finally {
                 running = false;
             }

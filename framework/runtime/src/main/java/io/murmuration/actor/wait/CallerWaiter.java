@@ -27,6 +27,7 @@ final class CallerWaiter extends Waiter {
     private final @Nullable Predicate<Object> condition;
     private final @Nullable String version;
     private final long timeoutMillis;
+    private final Class<?> queryType;
     private final AtomicBoolean left = new AtomicBoolean();
 
     /** The latest answer, from its arrival until the condition has refused it. */
@@ -41,6 +42,7 @@ final class CallerWaiter extends Waiter {
         super(call.query(), call.deadline(), call.version() != null, false);
         this.driver = driver;
         this.condition = call.condition();
+        this.queryType = call.outcome().request();
         this.version = call.version();
         this.timeoutMillis = (call.deadline() - call.askedAt()) / 1_000_000;
         this.result = call.outcome().stage().toCompletableFuture();
@@ -81,10 +83,10 @@ final class CallerWaiter extends Waiter {
 
     private boolean ends(Answer answer) {
         if (answer instanceof Answer.Failed failed) {
-            throw new NotAppliedException.QueryFailed(failed.why());
+            throw driver.answers().failure(failed);
         }
         long began = driver.nanos();
-        Object value = driver.answers().owned((Answer.Value) answer);
+        Object value = driver.answers().ownedBy(queryType, (Answer.Value) answer);
         if (condition != null && !condition.test(value)) {
             driver.spent(driver.nanos() - began + OFFER_COST_NANOS);
             return false;

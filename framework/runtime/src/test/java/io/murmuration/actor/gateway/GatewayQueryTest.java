@@ -341,7 +341,7 @@ class GatewayQueryTest {
                 .isInstanceOf(NotAppliedException.QueryFailed.class)
                 .hasMessage("Too large.");
         assertThat(failure(unreadable))
-                .isInstanceOf(NotAppliedException.QueryFailed.class)
+                .isInstanceOf(NotAppliedException.Overloaded.class)
                 .hasMessageContaining("\"four\" is no number");
         assertThat(failure(odd)).isInstanceOf(NotAppliedException.QueryFailed.class);
     }
