@@ -54,7 +54,7 @@ final class Callers {
                     node,
                     sale,
                     join(node.service().ask(sale.id(), node.application().place(sale))));
-        } catch (NotAppliedException.Unsupported refused) {
+        } catch (NotAppliedException.Overloaded refused) {
             assertThat(life.cluster.nodes).as("%s", refused).anyMatch(other -> other.release().readsUpTo < form);
             assertThat(refused).hasMessageContainingAll("Place", "deploy it to all members first");
             postponed.add(sale);
