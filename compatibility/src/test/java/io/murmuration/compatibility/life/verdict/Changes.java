@@ -174,7 +174,7 @@ final class Changes {
                 Change.of("add-index", INT, index, FLAT, SAFE).at(Place.ROW),
                 Change.of("remove-index", index, INT, FLAT, SAFE).at(Place.ROW),
                 Change.of("add-table", INT, table, FLAT, SAFE).at(Place.ROW),
-                Change.of("remove-table", table, INT, FLAT, EXTRA_IN_USE, FEASIBLE)
+                Change.of("remove-table", INT.having(Feature.OLD_TABLE).withExtra(), INT, FLAT, EXTRA_IN_USE, FEASIBLE)
                         .advised(
                                 "droppingTable", INT.having(Feature.DROPS_TABLE).droppingExtra())
                         .at(Place.ROW),

@@ -12,7 +12,10 @@ final class Form {
     /** The optional lines of the template. */
     enum Feature {
         INDEXED,
+        /** A table for the extra, which every fold reads. */
         NEW_TABLE,
+        /** The same, but callers stop its use by not asking for the extra. */
+        OLD_TABLE,
         NEW_KIND,
         NEW_COMMAND,
         DROPS_TABLE,

@@ -51,7 +51,8 @@ final class Writes {
             String key = List.copyOf(model.amounts.keySet()).get(random.nextInt(model.amounts.size()));
             long reply = ask(Calls.SERVED, from, from.probe.raise(key, 1)).orElseThrow();
             long expected = model.amounts.merge(key, 1L, Long::sum);
-            Model.compare("Raising " + key + " on " + from, reply, expected, mix.dropsExtra());
+            boolean mayLackExtra = mix.dropsExtra() || mix.any(form -> form.has(Form.Feature.OLD_TABLE));
+            Model.compare("Raising " + key + " on " + from, reply, expected, mayLackExtra);
         }
     }
 
