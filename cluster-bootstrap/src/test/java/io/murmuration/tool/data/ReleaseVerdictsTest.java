@@ -79,7 +79,7 @@ final class ReleaseVerdictsTest extends DataFiles {
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     void reportsAChangedInitialEntityOfAnyKind(int shards) throws IOException {
-        Path backup = filled(FIRST, shards, 7).backUp(next());
+        Path backup = filled(FIRST, shards, 8).backUp(next());
         assertLines(check(withClocks(new Clock(0), Wind::clock), backup));
         assertLines(
                 check(withClocks(new Clock(1), Wind::clock), backup),
@@ -123,7 +123,7 @@ final class ReleaseVerdictsTest extends DataFiles {
     @Test
     void aTimerShowsAChangedKeyInAnOlderBackup() throws IOException {
         assertLines(
-                check(withClocks(new Clock(0), wind -> "a/" + wind.clock()), withoutFacts(filled(FIRST, 0, 7))),
+                check(withClocks(new Clock(0), wind -> "a/" + wind.clock()), withoutFacts(filled(FIRST, 0, 8))),
                 "breaking: The commands of timers have other keys.*\"hall\".*\"a/hall\"");
     }
 
@@ -145,12 +145,12 @@ final class ReleaseVerdictsTest extends DataFiles {
                 .on(Typed.Wind.class, (clock, wind, meta) -> Applied.of(clock, new Typed.Receipt(0))));
         try (Application next = Diaries.start(machine, next(), alias(Typed.Wind.class, Wind.class))) {
             assertLines(
-                    check(next, filled(FIRST, 0, 7).backUp(next())),
+                    check(next, filled(FIRST, 0, 8).backUp(next())),
                     "needs a step: The reply of .*Wind changes from java.lang.Long to .*Receipt",
                     "needs a step: The rejection of .*Wind changes from a plain reason to .*Page",
                     "safe: The type .*Receipt is new");
             assertLines(
-                    check(next, withoutFacts(filled(FIRST, 0, 7))),
+                    check(next, withoutFacts(filled(FIRST, 0, 8))),
                     "needs a step: The reply or rejection of .*Wind changes to the new type .*Receipt",
                     "safe: The type .*Receipt is new");
         }
@@ -169,7 +169,7 @@ final class ReleaseVerdictsTest extends DataFiles {
                 .build();
         try (Application next = Diaries.start(machine, next(), alias(Text.class, Diaries.class))) {
             assertLines(
-                    check(next, withoutFacts(filled(FIRST, 0, 7))),
+                    check(next, withoutFacts(filled(FIRST, 0, 8))),
                     "needs a step: Idempotency keys keep replies of a type that no command");
         }
     }
@@ -214,7 +214,7 @@ final class ReleaseVerdictsTest extends DataFiles {
 
     @Test
     void whatThePreviousReleaseCannotReadEndsTheRollback() throws IOException {
-        Path backup = filled(FIRST, 0, 7).backUp(next());
+        Path backup = filled(FIRST, 0, 8).backUp(next());
         assertThat(check(Diaries.renamed(), backup).rollback().toString()).startsWith("rollback possible");
         assertThat(check(Diaries.first(), filled(FIRST, 0, 6).backUp(next()))
                         .rollback()
@@ -266,7 +266,7 @@ final class ReleaseVerdictsTest extends DataFiles {
         var machine = withClocks(Entities.startingFrom(new Decimal.Clock(BigDecimal.ZERO), Wind.class, Wind::clock)
                 .on(Wind.class, (clock, wind, meta) -> Applied.of(clock, 0L)));
         try (Application next = Diaries.start(machine, next(), alias(Decimal.Clock.class, Clock.class))) {
-            assertLines(check(next, filled(FIRST, 0, 7).backUp(next())), "needs a step: .*from int to BigDecimal");
+            assertLines(check(next, filled(FIRST, 0, 8).backUp(next())), "needs a step: .*from int to BigDecimal");
         }
     }
 
@@ -318,12 +318,12 @@ final class ReleaseVerdictsTest extends DataFiles {
         String forward = Migrations.PATH + ".\"" + Diary.class.getName() + "\"=\"" + Forward.class.getName() + "\"";
         try (Application between = Diaries.start(Diaries.first(), next(), forward);
                 Application last = Diaries.start(Diaries.first(), next(), Diaries.MIGRATION)) {
-            assertThat(check(last, filled(FIRST, 0, 7).backUp(next()))
+            assertThat(check(last, filled(FIRST, 0, 8).backUp(next()))
                             .rollback()
                             .toString())
                     .startsWith("rollback not possible")
                     .contains("supportedForwardVersion is 2");
-            assertThat(check(last, filled(between, 0, 7).backUp(next()))
+            assertThat(check(last, filled(between, 0, 8).backUp(next()))
                             .rollback()
                             .outlook())
                     .isEqualTo(Outlook.POSSIBLE);
@@ -358,7 +358,7 @@ final class ReleaseVerdictsTest extends DataFiles {
 
     @Test
     void otherFactsAreNoReasonToReplaceTheDescription() throws IOException {
-        FoldedService service = filled(FIRST, 0, 7);
+        FoldedService service = filled(FIRST, 0, 8);
         var unused = withoutFacts(service);
         assertThat(service.shards.get(0).schema().isCurrent()).isTrue();
         assertThat(service.shards.get(0).schema().types().unknown())

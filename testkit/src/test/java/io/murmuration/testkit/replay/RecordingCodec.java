@@ -26,7 +26,7 @@ final class RecordingCodec {
     }
 
     private static Object changed(String method, Object[] arguments, Object result) {
-        if (method.equals("decode") && holds((Encoded) arguments[0], "unreadable")) {
+        if (method.matches("decode(Cell)?") && holds((Encoded) arguments[arguments.length - 1], "unreadable")) {
             throw new Codec.CodecException("It is unreadable.", null);
         }
         if (result instanceof Encoded encoded && holds(encoded, "unstorable")) {

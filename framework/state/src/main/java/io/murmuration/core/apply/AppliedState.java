@@ -222,6 +222,9 @@ public final class AppliedState<S> {
     void configure(Members next) {
         members = next;
         rules = new LevelRules(next.featureLevel(), blueprint.isAlone());
+        if (schema != null) {
+            schema.storesFacts(rules.storesDigests());
+        }
         refreshRules();
     }
 

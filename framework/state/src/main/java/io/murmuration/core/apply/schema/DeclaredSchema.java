@@ -23,16 +23,18 @@ public final class DeclaredSchema {
     /** A description is one log entry. Beyond this size, it has only a hash of each shape, and then none. */
     private static final int SHAPES_BYTES_MAX = 48 << 10;
 
-    /**
-     * The entry of the history whose shape is {@link Codec#releaseFacts}. A release that does not know it keeps it, and
-     * no release takes another one for a reason to replace the description.
-     */
+    /** The entry of the history whose shape is {@link Codec#releaseFacts}. A change of it replaces no description. */
     public static final String FACTS = "!";
 
     private DeclaredSchema() {}
 
     /** The description at an active machine version. */
     public static StoredSchema of(StateMachine<?> machine, Codec codec, int version) {
+        return of(machine, codec, version, true);
+    }
+
+    /** Only feature level 8 has the {@link #FACTS}. */
+    static StoredSchema of(StateMachine<?> machine, Codec codec, int version, boolean withFacts) {
         Kinds kinds = Kinds.of(
                 Objects.requireNonNull(EntityState.in(machine.initial())).schema());
         MachineOptions.Publishing feed = machine.options().publishing();
@@ -45,10 +47,10 @@ public final class DeclaredSchema {
                         : codec.storedName(feed.type()) + " " + feed.time().toMillis() + " " + feed.bytes(),
                 Set.of(),
                 false,
-                TypeHistory.EMPTY.adopting(fingerprints(kinds, codec)));
+                TypeHistory.EMPTY.adopting(fingerprints(kinds, codec, withFacts)));
     }
 
-    private static List<String> fingerprints(Kinds kinds, Codec codec) {
+    private static List<String> fingerprints(Kinds kinds, Codec codec, boolean withFacts) {
         List<String> all = new ArrayList<>(codec.typeFingerprints());
         if (fits(codec.plainFingerprints())) {
             all.addAll(codec.plainFingerprints());
@@ -61,7 +63,7 @@ public final class DeclaredSchema {
                             List.of())
                     .text());
         }
-        if (!codec.releaseFacts().isEmpty()) {
+        if (withFacts && !codec.releaseFacts().isEmpty()) {
             all.add(FACTS + "~" + codec.releaseFacts());
         }
         return all;

@@ -61,6 +61,7 @@ public final class ReplicaSchema {
     private long restoredAt;
     private long droppedAt;
     private int version;
+    private boolean withFacts;
     private long changes;
     private @Nullable Comparison comparison;
     private @Nullable IndexStates indices;
@@ -104,6 +105,12 @@ public final class ReplicaSchema {
         resetAt.clear();
         undeclaredData = null;
         activated(machineVersion);
+    }
+
+    /** Sets whether the feature level has {@link DeclaredSchema#FACTS}. */
+    public void storesFacts(boolean stored) {
+        comparison = stored == withFacts ? comparison : null;
+        withFacts = stored;
     }
 
     public void activated(int machineVersion) {
@@ -264,7 +271,7 @@ public final class ReplicaSchema {
     }
 
     private SchemaCheck check() {
-        StoredSchema declared = DeclaredSchema.of(machine, codec, version);
+        StoredSchema declared = DeclaredSchema.of(machine, codec, version, withFacts);
         return new SchemaCheck(Objects.requireNonNullElse(StoredSchema.read(store.table()), declared), declared, kinds);
     }
 
