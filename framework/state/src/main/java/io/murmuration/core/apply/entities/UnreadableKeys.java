@@ -103,8 +103,9 @@ public final class UnreadableKeys {
                 : String.format(
                         Locale.ROOT,
                         "This release cannot read stored entities (count %,d%s, first %s). Their commands"
-                                + " and queries fail. Deploy the release that wrote them on this node, or"
-                                + " another that reads them, before you restart other nodes. The first error: %s%s",
+                                + " and queries fail unless another member can serve them. Deploy the release that"
+                                + " wrote them on this node, or another that reads them, before you restart other"
+                                + " nodes. The first error: %s%s",
                         count,
                         ended ? "" : " so far",
                         String.join(", ", named),
