@@ -14,6 +14,7 @@ import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -118,6 +119,10 @@ final class UnreadableEntityIT {
         assertThat(result(client.query(release.visits("c"), LONG)))
                 .as("another member answers")
                 .isGreaterThan(1);
+        Object waited = result(client.await(release.visits("c"), any -> true, LONG)
+                .handle((visits, failure) ->
+                        failure instanceof CompletionException wrapped ? wrapped.getCause() : failure));
+        assertThat(waited).as("a wait on this node").isInstanceOf(NotAppliedException.Overloaded.class);
     }
 
     private static void snapshotOnN3(AdminNodes nodes) {

@@ -11,6 +11,7 @@ import io.murmuration.core.wait.Answer;
 import io.murmuration.core.wait.QueryReader;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.ApplicationErrors;
+import io.murmuration.machine.internal.RefusalCause;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -66,8 +67,11 @@ final class Answers {
         }
     }
 
+    /** A wait asks no other member, whose release may read what has failed here. */
     NotAppliedException failure(Answer.Failed failed) {
-        return ReleaseErrors.ofQuery(failed.why(), codec);
+        return RefusalCause.of(failed.why()).isOfOneRelease() && codec.isOfDefinition()
+                ? ReleaseErrors.temporary(failed.why())
+                : ReleaseErrors.ofQuery(failed.why(), codec);
     }
 
     private Answer.Value value(Object reply, Encoded encoded, String version) {
