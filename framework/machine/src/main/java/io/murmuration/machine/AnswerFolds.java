@@ -58,8 +58,11 @@ final class AnswerFolds {
         if (refused && FoldRules.of(((EntityState<E>) state).table()).keepsWork()) {
             response = response.markedAsRefused();
         }
+        EntityState<E> before = (EntityState<E>) state;
+        Kinds kinds = Kinds.of(before.schema());
+        String receiver = kinds.scopesEffectKeys() ? before.schema().keyOf(request) : null;
         return new Applied<Entities<E>, Void>(result.state(), null, result.reason(), null, result.actions())
-                .withActions(List.of(response.emit()));
+                .withActions(List.of(kinds.scoped(receiver, response.emit(), before.table())));
     }
 
     /** Applies the first answer to a request. A request that was discarded during its delivery gets two. */

@@ -54,6 +54,7 @@ public final class EntityBuilder<E> {
     private final Set<Class<?>> ownCommands = new HashSet<>();
     private final Set<String> dropping = new HashSet<>();
     private Partitions partitions = Partitions.NONE;
+    private boolean scopesEffectKeys;
     private boolean hasOptions;
     private int version;
 
@@ -169,6 +170,20 @@ public final class EntityBuilder<E> {
                 !partitions.isDeclared() || partitions.separator() == separator,
                 "The machine has " + partitions + " already; remove one of the two separators.");
         partitions = Partitions.at(separator);
+        hasOptions = true;
+        return this;
+    }
+
+    /**
+     * Gives each partition its own effect keys, so that an effect, sent command, request or answer never waits for one
+     * of another partition. The stored key is the partition, the separator twice, and the fold's key: {@code acme//17}.
+     * Handlers, operators and test kits see that key. It takes effect from feature level 7.
+     *
+     * @return this builder, which must be that of the first kind, and needs {@link #partitionedAt}
+     * @since 0.6.0
+     */
+    public EntityBuilder<E> scopingEffectKeys() {
+        scopesEffectKeys = true;
         hasOptions = true;
         return this;
     }
@@ -474,10 +489,14 @@ public final class EntityBuilder<E> {
      * @throws IllegalArgumentException as described for {@link StateMachine.Builder#covering(Class)}
      */
     public StateMachine<Entities<E>> build() {
+        require(
+                !scopesEffectKeys || partitions.isDeclared(),
+                "The machine scopes effect keys by partition, but has none. Add .partitionedAt(...).");
         Kinds kinds = new Kinds(
                 Stream.concat(Stream.of(named("", "")), others.stream()).toList(),
                 version,
                 partitions,
+                scopesEffectKeys,
                 CallTargets.of(called, folds, functions));
         List<Class<?>> families = new ArrayList<>();
         kinds.all().forEach(kind -> families.add(kind.commands()));

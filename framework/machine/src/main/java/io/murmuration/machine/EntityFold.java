@@ -348,15 +348,15 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
                 scoped.add(new Action.Cancel(prefix + action.key()));
             } else if (action instanceof Action.Emit emit && emit.effect() instanceof Request<?> asked) {
                 var unused = kind.answerFold(asked.commandType());
-                Request<?> request =
-                        new Request<>(meta.id(scoped.size()), kind.name(), key, emit.key(), asked.command());
+                String queue = kinds.scoped(key, emit, rows.table()).key();
+                Request<?> request = new Request<>(meta.id(scoped.size()), kind.name(), key, queue, asked.command());
                 rows.await(request, sender);
-                scoped.add(new Action.Emit(emit.key(), request));
+                scoped.add(new Action.Emit(queue, request));
             } else if (action instanceof Action.Publish published) {
                 kinds.partitions().requirePublishable(key, published.key(), rows.table());
                 scoped.add(published.key().isEmpty() ? new Action.Publish(key, published.event()) : published);
-            } else if (action instanceof Action.Emit) {
-                scoped.add(action);
+            } else if (action instanceof Action.Emit emit) {
+                scoped.add(kinds.scoped(key, emit, rows.table()));
             }
         }
         return scoped;

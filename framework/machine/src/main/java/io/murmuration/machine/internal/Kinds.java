@@ -1,6 +1,8 @@
 package io.murmuration.machine.internal;
 
+import io.murmuration.machine.Action;
 import io.murmuration.machine.spi.EntitySchema;
+import io.murmuration.machine.spi.EntityTable;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -25,6 +27,7 @@ public final class Kinds implements Function<Object, String> {
     private final List<Kind> all;
     private final int version;
     private final Partitions partitions;
+    private final boolean scopesEffectKeys;
     private final CallTargets targets;
     private final Map<String, Relation> tables = new TreeMap<>();
     private final Map<String, Relation> byIndex = new TreeMap<>();
@@ -36,11 +39,12 @@ public final class Kinds implements Function<Object, String> {
 
     /** Checks that the names are unique, and that the machine's version covers every change of an index. */
     public Kinds(List<Kind> all, int version) {
-        this(all, version, Partitions.NONE, CallTargets.NONE);
+        this(all, version, Partitions.NONE, false, CallTargets.NONE);
     }
 
     /** Likewise, for a machine that may have partitions and calls. */
-    public Kinds(List<Kind> all, int version, Partitions partitions, CallTargets targets) {
+    public Kinds(List<Kind> all, int version, Partitions partitions, boolean scopesEffectKeys, CallTargets targets) {
+        this.scopesEffectKeys = scopesEffectKeys;
         this.targets = targets;
         this.partitions = partitions;
         this.version = version;
@@ -167,6 +171,21 @@ public final class Kinds implements Function<Object, String> {
     /** The partition rule, which all kinds share. */
     public Partitions partitions() {
         return partitions;
+    }
+
+    /** Whether each partition has its own effect keys. */
+    public boolean scopesEffectKeys() {
+        return scopesEffectKeys;
+    }
+
+    /**
+     * An entity's effect under the key that is stored. Without logged results, a replay folds entries from before the
+     * machine scoped its keys, so they stay as they are.
+     */
+    public Action.Emit scoped(@Nullable String entity, Action.Emit emit, EntityTable table) {
+        return scopesEffectKeys && entity != null && FoldRules.of(table).keepsWork()
+                ? new Action.Emit(partitions.effectPrefix(entity) + emit.key(), emit.effect())
+                : emit;
     }
 
     CallTargets targets() {

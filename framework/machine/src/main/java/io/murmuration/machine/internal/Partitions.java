@@ -100,6 +100,11 @@ public record Partitions(char separator) {
         return key == null ? null : ofKey(key);
     }
 
+    /** Begins the scoped effect keys of an entity. The second separator tells them from the keys of entities. */
+    public String effectPrefix(String entity) {
+        return ofKey(entity) + separator + separator;
+    }
+
     /** Whether two keys are in different partitions, which is never so without partitions. */
     public boolean separates(String key, String other) {
         return isDeclared() && !ofKey(key).equals(ofKey(other));
