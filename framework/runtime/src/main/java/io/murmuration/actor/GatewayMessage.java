@@ -161,6 +161,7 @@ public interface GatewayMessage {
      */
     record Await(
             Encoded query,
+            @Nullable String partition,
             @Nullable Predicate<Object> condition,
             @Nullable String version,
             long askedAt,

@@ -7,6 +7,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.PageSource;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.StoredRows;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.machine.spi.EntityRefused;
@@ -53,7 +54,17 @@ public final class PageRequests {
             Optional<String> refusal) {}
 
     /** Reads only {@link Rows#checksum}, so that a parked wait holds no entities. */
-    record ReadChecksum(ReadRows rows) implements Query<Checksum> {}
+    record ReadChecksum(ReadRows rows) implements Query<Checksum>, Partitions.RangeRead {
+        @Override
+        public PageSource source() {
+            return rows.source();
+        }
+
+        @Override
+        public KeyRange positions() {
+            return rows.positions();
+        }
+    }
 
     record Checksum(long value) {}
 

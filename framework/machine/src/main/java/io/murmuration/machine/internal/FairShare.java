@@ -2,13 +2,16 @@ package io.murmuration.machine.internal;
 
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Divides slots or bytes among groups, so that those which do not answer cannot take them all. Any group may use all
  * but a reserve. In the reserve, a group gets its first request, and further ones only while it leaves as much as it
- * holds, and a slot for each idle group. A lone request may have any size. Thread-safe.
+ * holds, and a slot for each idle group. A lone request may have any size. A request that finds no room can still take
+ * the place of one of the largest partition, which leaves the reserve as it is. Thread-safe.
  */
 public final class FairShare {
     /** A group with a request of this age leaves a sixteenth free, unless its requests are meant to last. */
@@ -29,6 +32,7 @@ public final class FairShare {
     private final boolean lasting;
     private final Map<Object, Part> parts = new HashMap<>();
     private final Map<Object, Holder> holders = new HashMap<>();
+    private final PartitionUsage<Object> partitions = new PartitionUsage<>();
     private long held;
 
     /** {@code lasting} if the age of a request says nothing about its group. */
@@ -60,19 +64,43 @@ public final class FairShare {
         if (held > 0 && !(admits(max, left, holder.own, groups, idle) && (!slow || groups == 1 || left >= max / 16))) {
             return false;
         }
-        holders.put(group, holder);
+        add(request, group, amount, now);
+        return true;
+    }
+
+    /**
+     * Takes one slot for a request of a partition. Returns the requests that have lost theirs to it, which the caller
+     * must end, or null if this one is refused.
+     */
+    public synchronized @Nullable List<Object> takeOrEvict(
+            Object request, Object group, Object partition, long max, long now) {
+        List<Object> evicted = List.of();
+        if (!take(request, group, 1, max, now)) {
+            evicted = partitions.evictFor(partition, 1);
+            if (evicted.isEmpty()) {
+                return null;
+            }
+            evicted.forEach(this::release);
+            add(request, group, 1, now);
+        }
+        partitions.set(request, partition, 1);
+        return evicted;
+    }
+
+    private void add(Object request, Object group, long amount, long now) {
+        Holder holder = holders.computeIfAbsent(group, first -> new Holder());
         Part part = new Part(request, group, holder, amount, now);
         parts.put(request, part);
         holder.parts.add(part);
         holder.own += amount;
         held += amount;
-        return true;
     }
 
     /** Does nothing for a request that is not counted. */
     public synchronized void release(Object request) {
         Part part = parts.remove(request);
         if (part != null) {
+            partitions.release(request);
             part.holder().parts.remove(part);
             part.holder().own -= part.amount();
             held -= part.amount();

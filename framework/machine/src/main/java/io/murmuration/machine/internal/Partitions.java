@@ -28,6 +28,13 @@ public record Partitions(char separator) {
 
     private static final Pattern SHARD = Pattern.compile(".+-[0-9]+-of-[0-9]+-p([2-7][0-9a-f])");
 
+    /** A query with which the framework reads a page for one of the application's. */
+    public interface RangeRead {
+        PageSource source();
+
+        KeyRange positions();
+    }
+
     /** The rule with a separator, which it checks. */
     public static Partitions at(char separator) {
         if (separator <= ' ' || separator > '~' || Character.isLetterOrDigit(separator)) {
@@ -72,6 +79,31 @@ public record Partitions(char separator) {
         String read = key == null ? rule.ofPage(machine, query) : rule.ofKey(key, query);
         // A class can be both a command and a query, with a key function for each.
         return kind == null || (read != null && read.equals(changed)) ? read : null;
+    }
+
+    /**
+     * The partition that a request counts toward in a {@link PartitionUsage}, or null if the machine has none. All
+     * requests that are not confined to one count toward {@link #unconfined}. This runs application code.
+     */
+    public static @Nullable String payerOf(@Nullable StateMachine<?> machine, Object request) {
+        if (machine == null || !of(machine).isDeclared()) {
+            return null;
+        }
+        String partition;
+        try {
+            partition = request instanceof RangeRead read
+                    ? of(machine).ofRange(read.source(), read.positions())
+                    : ofRequest(machine, request);
+        } catch (Throwable any) {
+            ApplicationErrors.rethrowIfFatal(any);
+            partition = null; // The request fails when it runs.
+        }
+        return partition == null ? of(machine).unconfined() : partition;
+    }
+
+    /** A name that no partition has. */
+    public String unconfined() {
+        return String.valueOf(separator);
     }
 
     /** Whether the machine has partitions. */
@@ -147,6 +179,10 @@ public record Partitions(char separator) {
         }
         String partition = source.partition();
         return partition == null ? null : checked(partition);
+    }
+
+    private @Nullable String ofRange(PageSource source, KeyRange positions) {
+        return source.listsKind() ? ofRange(positions) : source.partition();
     }
 
     /**

@@ -5,6 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Performs what {@link Waiters} decides. No method calls the core before it has returned. */
 public interface Port {
+    /** A limit that partitions share. */
+    enum Limit {
+        PLACES,
+        NODE_BYTES,
+        GROUP_BYTES
+    }
+
     /** Creates the reader of a query. */
     QueryReader reader(Encoded query);
 
@@ -13,6 +20,21 @@ public interface Port {
 
     /** Returns a place. */
     void release();
+
+    /**
+     * Reports how much of a limit a waiter or query of a partition uses, which is 0 at its end.
+     *
+     * @param evict identifies it, and ends it when it runs on the core's thread
+     */
+    default void uses(Limit limit, Runnable evict, String partition, long amount) {}
+
+    /**
+     * Has the largest partition give up this much of a limit that is reached, or returns false if this partition has to
+     * pay itself. A place is then taken, as by {@link #admit}.
+     */
+    default boolean evictFor(Limit limit, String partition, long amount) {
+        return false;
+    }
 
     /** Reports the heap that the group's waiters take. */
     default void holds(long bytes) {}

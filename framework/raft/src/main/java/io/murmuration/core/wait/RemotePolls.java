@@ -88,6 +88,11 @@ final class RemotePolls {
         }
     }
 
+    /** Stops counting the polls in flight, whose answers will not be taken. */
+    void close() {
+        List.copyOf(polls.keySet()).forEach(this::end);
+    }
+
     void step(long now, boolean mayWork) {
         if (mayWork) {
             pollIfDue(renewals, now);
@@ -139,7 +144,7 @@ final class RemotePolls {
         Poll poll = new Poll(number, watched, known, watched.plain);
         watched.plain = false;
         polls.put(number, poll);
-        table.count(watched.query, 1);
+        table.count(watched, 1);
         int holdMillis = (int) Math.min(Integer.MAX_VALUE, holdNanos / 1_000_000);
         port.send(
                 number,
@@ -155,7 +160,7 @@ final class RemotePolls {
         Poll poll = polls.remove(number);
         if (poll != null) {
             WatchedQuery watched = poll.watched();
-            table.count(watched.query, -1);
+            table.count(watched, -1);
             watched.first = watched.first == poll ? null : watched.first;
             watched.held = watched.held == poll ? null : watched.held;
         }

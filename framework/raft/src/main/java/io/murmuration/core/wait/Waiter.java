@@ -10,6 +10,13 @@ public abstract class Waiter {
     final boolean resumes;
     final boolean remote;
 
+    /** The partition that it counts toward, or null if the machine has none. */
+    final @Nullable String partition;
+
+    /** Ends it for the sake of a smaller partition. Null unless it has a partition and has started. */
+    @Nullable
+    Runnable evict;
+
     /** The logical time of its start. Only a read that began later may give it its first answer. */
     long startedAt;
 
@@ -23,7 +30,8 @@ public abstract class Waiter {
      * @param resumes whether it continues from an earlier answer, so that its first read is paced like any other
      * @param remote whether it stands for a waiter on another node, which turns to another member if it is refused
      */
-    protected Waiter(Encoded query, long deadline, boolean resumes, boolean remote) {
+    protected Waiter(Encoded query, long deadline, boolean resumes, boolean remote, @Nullable String partition) {
+        this.partition = partition;
         this.query = query;
         this.deadline = deadline;
         this.resumes = resumes;

@@ -2,6 +2,7 @@ package io.murmuration.core.wait;
 
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.wait.Port.Limit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -58,29 +59,75 @@ final class WaiterTable {
     }
 
     /** Counts a copy of a query toward the limit, or with -1 stops counting it. */
-    void count(Encoded query, int copies) {
-        bytes += (long) copies * (OVERHEAD_BYTES + query.size());
-        report();
+    void count(WatchedQuery watched, int copies) {
+        bytes += copies * sizeOf(watched.query);
+        watched.copies += copies;
+        report(watched);
     }
 
-    private void report() {
+    private static long sizeOf(Encoded query) {
+        return (long) OVERHEAD_BYTES + query.size();
+    }
+
+    private void report(WatchedQuery changed) {
         port.holds(COPIES * bytes + (long) WAITER_BYTES * deadlines.size());
+        if (changed.partition != null && changed.evict != null) {
+            long own = changed.copies * sizeOf(changed.query) + (changed.latest == null ? 0 : changed.latest.size());
+            long waiters = (long) changed.starting.size() + changed.parked.size();
+            port.uses(Limit.GROUP_BYTES, changed.evict, changed.partition, own);
+            port.uses(Limit.NODE_BYTES, changed.evict, changed.partition, COPIES * own + WAITER_BYTES * waiters);
+        }
+    }
+
+    private boolean evictFor(Limit limit, @Nullable String partition, long amount) {
+        return partition != null && port.evictFor(limit, partition, amount);
+    }
+
+    private void evict(WatchedQuery watched) {
+        if (watched.partition != null && watched.evict != null) {
+            // Its polls in flight cannot be taken from it a second time.
+            port.uses(Limit.GROUP_BYTES, watched.evict, watched.partition, 0);
+            port.uses(Limit.NODE_BYTES, watched.evict, watched.partition, 0);
+            watched.evict = null;
+            overloaded(watched, evicted("murmuration.waiters.bytes-max or its memory for waiters"));
+        }
+    }
+
+    private void evict(Waiter waiter) {
+        if (waiter.watched != null) {
+            refuse(List.of(waiter), true, evicted("murmuration.waiters.max"));
+        }
+    }
+
+    private String evicted(String limit) {
+        return "This node has reached " + limit + ", and the partition of this query of group " + settings.group()
+                + " uses most of it. Retry later, cancel waits that are not needed, or raise the limit.";
+    }
+
+    private WatchedQuery watch(Waiter first) {
+        WatchedQuery watched = new WatchedQuery(first.query, port.reader(first.query), first.partition);
+        watched.evict = first.partition == null ? null : () -> evict(watched);
+        queries.put(first.query, watched);
+        count(watched, 1);
+        return watched;
     }
 
     /** Adds a waiter, or refuses it. */
     void add(Waiter waiter) {
         WatchedQuery watched = queries.get(waiter.query);
-        if (watched == null && bytes >= settings.bytesMax()) {
+        if (watched == null
+                && bytes >= settings.bytesMax()
+                && !evictFor(Limit.GROUP_BYTES, waiter.partition, sizeOf(waiter.query))) {
             waiter.refuse(true, tooLarge());
             return;
         }
-        String noRoom =
-                port.whyNoRoom(WAITER_BYTES + (watched == null ? COPIES * (long) waiter.query.size() : 0), false);
-        if (noRoom != null) {
+        long needed = WAITER_BYTES + (watched == null ? COPIES * sizeOf(waiter.query) : 0);
+        String noRoom = port.whyNoRoom(needed, false);
+        if (noRoom != null && !evictFor(Limit.NODE_BYTES, waiter.partition, needed)) {
             waiter.refuse(true, noRoom);
             return;
         }
-        if (!port.admit()) {
+        if (!port.admit() && !evictFor(Limit.PLACES, waiter.partition, 1)) {
             waiter.refuse(
                     true,
                     String.format(
@@ -93,15 +140,17 @@ final class WaiterTable {
             return;
         }
         if (watched == null) {
-            watched = new WatchedQuery(waiter.query, port.reader(waiter.query));
-            queries.put(waiter.query, watched);
-            count(waiter.query, 1);
+            watched = watch(waiter);
+        }
+        if (waiter.partition != null) {
+            waiter.evict = () -> evict(waiter);
+            port.uses(Limit.PLACES, waiter.evict, waiter.partition, 1);
         }
         waiter.startedAt = tick();
         waiter.watched = watched;
         watched.starting.add(waiter);
         deadlines.add(waiter);
-        report();
+        report(watched);
     }
 
     private String tooLarge() {
@@ -123,17 +172,20 @@ final class WaiterTable {
         }
         waiter.watched = null;
         port.release();
+        if (waiter.partition != null && waiter.evict != null) {
+            port.uses(Limit.PLACES, waiter.evict, waiter.partition, 0);
+        }
         deadlines.remove(waiter);
         watched.starting.remove(waiter);
         watched.parked.remove(waiter);
         if (watched.isDropped()) {
             queries.remove(watched.query);
-            count(watched.query, -1);
+            count(watched, -1);
             bytes -= watched.latest == null ? 0 : watched.latest.size();
             dropped.accept(watched);
             watched.release();
         }
-        report();
+        report(watched);
     }
 
     /**
@@ -155,12 +207,9 @@ final class WaiterTable {
             watched.latest = answer;
             watched.index = index;
             watched.acceptedAt = tick();
-            String noRoom =
-                    bytes > before ? port.whyNoRoom(COPIES * (bytes - before), !watched.parked.isEmpty()) : null;
-            report();
-            if (bytes > before && bytes > settings.bytesMax()) {
-                overloaded(watched, tooLarge());
-            } else if (noRoom != null) {
+            String noRoom = bytes > before ? makeRoom(watched, bytes - before) : null;
+            report(watched);
+            if (noRoom != null) {
                 overloaded(watched, noRoom);
             } else if (changed) {
                 watched.parked.forEach(waiter -> waiter.offer(answer, index));
@@ -169,6 +218,15 @@ final class WaiterTable {
         if (!watched.starting.isEmpty()) {
             park(watched, latest, readAt);
         }
+    }
+
+    /** Returns why an answer may not grow by this much, or null. */
+    private @Nullable String makeRoom(WatchedQuery watched, long growth) {
+        if (bytes > settings.bytesMax() && !evictFor(Limit.GROUP_BYTES, watched.partition, growth)) {
+            return tooLarge();
+        }
+        String noRoom = port.whyNoRoom(COPIES * growth, !watched.parked.isEmpty());
+        return noRoom == null || evictFor(Limit.NODE_BYTES, watched.partition, COPIES * growth) ? null : noRoom;
     }
 
     /** Counts an answer in place of the previous one, and returns whether they differ. */

@@ -85,6 +85,7 @@ public final class Waiters {
     public void close(String why) {
         closed = why;
         table.refuseAll(waiter -> true, why);
+        remote.close();
     }
 
     // ---- this node's replica

@@ -33,7 +33,18 @@ final class WatchedQuery {
     /** Whether the next poll is an ordinary query, because a member has declined to hold the last one. */
     boolean plain;
 
-    WatchedQuery(Encoded query, QueryReader reader) {
+    /** The partition that it counts toward, or null if the machine has none. */
+    final @Nullable String partition;
+
+    /** Ends its waiters for the sake of a smaller partition. Null without a partition, and once it has run. */
+    @Nullable
+    Runnable evict;
+
+    /** The copies of the query that are held, by the table and by polls in flight. */
+    int copies;
+
+    WatchedQuery(Encoded query, QueryReader reader, @Nullable String partition) {
+        this.partition = partition;
         this.query = query;
         this.reader = reader;
     }

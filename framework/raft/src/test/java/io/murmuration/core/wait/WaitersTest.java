@@ -117,7 +117,7 @@ final class WaitersTest {
         final List<String> seen = new ArrayList<>();
 
         Probe(String key, long deadline, boolean resumes, boolean remote) {
-            super(query(key), deadline, resumes, remote);
+            super(query(key), deadline, resumes, remote, null);
         }
 
         @Override

@@ -16,6 +16,7 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.internal.FeedAccess;
 import io.murmuration.machine.internal.FromCaller;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.spi.CallObserver;
@@ -210,7 +211,7 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
 
     <T> CompletableFuture<T> submitWait(
             Query<?> query, @Nullable Predicate<Object> condition, @Nullable String version, Duration timeout) {
-        return submitter.await(query, condition, version, timeout);
+        return submitter.await(query, Partitions.payerOf(machine(), query), condition, version, timeout);
     }
 
     @Override

@@ -226,6 +226,7 @@ public final class GatewayDriver implements ClientDriver.Host {
                         settings.electionTimeout(),
                         codec,
                         evaluator == null ? null : evaluator::answer,
+                        evaluator == null ? null : evaluator.machine(),
                         context.replyBytesMax(),
                         context.waitBudget(),
                         context.memory().pool(MemoryUse.WAITERS)),

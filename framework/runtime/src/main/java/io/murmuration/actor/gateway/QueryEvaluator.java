@@ -37,6 +37,10 @@ public final class QueryEvaluator {
         this.machine = (StateMachine<Object>) machine;
     }
 
+    StateMachine<?> machine() {
+        return machine;
+    }
+
     /** Whether the state machine has a handler for this query. */
     boolean takes(Query<?> query) {
         return query instanceof FeedQuery<?>

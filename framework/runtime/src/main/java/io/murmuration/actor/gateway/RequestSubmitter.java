@@ -256,7 +256,11 @@ public final class RequestSubmitter {
 
     /** Starts a wait for a condition or, without one, for another version. */
     <T> CompletableFuture<T> await(
-            Query<?> query, @Nullable Predicate<Object> condition, @Nullable String version, Duration timeout) {
+            Query<?> query,
+            @Nullable String partition,
+            @Nullable Predicate<Object> condition,
+            @Nullable String version,
+            Duration timeout) {
         long now = port.nanos();
         long nanos = nanos(timeout);
         Encoded encoded;
@@ -265,7 +269,8 @@ public final class RequestSubmitter {
         } catch (NotAppliedException unsendable) {
             return CompletableFuture.failedFuture(unsendable);
         }
-        return this.<T>tell(new GatewayMessage.Await(encoded, condition, version, now, now + nanos, resultOf(query)))
+        return this.<T>tell(new GatewayMessage.Await(
+                        encoded, partition, condition, version, now, now + nanos, resultOf(query)))
                 .toCompletableFuture();
     }
 

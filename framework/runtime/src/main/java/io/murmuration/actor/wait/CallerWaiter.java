@@ -39,7 +39,7 @@ final class CallerWaiter extends Waiter {
     private boolean answered;
 
     CallerWaiter(WaitDriver driver, GatewayMessage.Await call) {
-        super(call.query(), call.deadline(), call.version() != null, false);
+        super(call.query(), call.deadline(), call.version() != null, false, call.partition());
         this.driver = driver;
         this.condition = call.condition();
         this.queryType = call.outcome().request();

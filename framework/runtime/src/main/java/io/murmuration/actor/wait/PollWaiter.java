@@ -10,6 +10,7 @@ import io.murmuration.core.wait.Answer;
 import io.murmuration.core.wait.Waiter;
 import java.util.Locale;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Another node's long poll, which gets one reply. Used on the Gateway's thread only. */
 final class PollWaiter extends Waiter {
@@ -25,8 +26,14 @@ final class PollWaiter extends Waiter {
 
     private boolean replied;
 
-    PollWaiter(WaitDriver driver, ClientRpc.Query request, WaitQuery poll, long deadline, Consumer<ClientRpc> client) {
-        super(poll.query(), deadline, poll.holdMillis() > 0, true);
+    PollWaiter(
+            WaitDriver driver,
+            ClientRpc.Query request,
+            WaitQuery poll,
+            @Nullable String partition,
+            long deadline,
+            Consumer<ClientRpc> client) {
+        super(poll.query(), deadline, poll.holdMillis() > 0, true, partition);
         this.driver = driver;
         this.request = request;
         this.poll = poll;

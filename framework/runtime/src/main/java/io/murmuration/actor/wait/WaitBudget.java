@@ -2,6 +2,7 @@ package io.murmuration.actor.wait;
 
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.internal.FairShare;
+import io.murmuration.machine.internal.PartitionUsage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 
@@ -17,6 +18,11 @@ public final class WaitBudget {
     private final long bytesMax;
     private final int cpuPercent;
     private final AtomicInteger waiters;
+
+    /** Its requests end a waiter of any group, and may be run on any thread. */
+    final PartitionUsage<Runnable> places = new PartitionUsage<>();
+
+    final PartitionUsage<Runnable> bytes = new PartitionUsage<>();
 
     // Guarded by this.
     private long paidUntil = Deadline.NEVER;
@@ -57,6 +63,11 @@ public final class WaitBudget {
     boolean admit(int own, int groups) {
         IntPredicate fits = count -> FairShare.admits(waitersMax, waitersMax - count - 1, own, groups, groups - 1);
         return fits.test(waiters.getAndUpdate(count -> fits.test(count) ? count + 1 : count));
+    }
+
+    /** Takes the place of an evicted waiter, whose group is about to release it. */
+    void replace() {
+        waiters.incrementAndGet();
     }
 
     void release() {

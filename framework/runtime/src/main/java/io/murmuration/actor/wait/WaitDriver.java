@@ -26,6 +26,10 @@ import io.murmuration.core.wait.WaitSettings;
 import io.murmuration.core.wait.Waiter;
 import io.murmuration.core.wait.Waiters;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.ApplicationErrors;
+import io.murmuration.machine.internal.PartitionUsage;
+import io.murmuration.machine.internal.Partitions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -97,6 +101,7 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
      * What a driver needs to know of its group.
      *
      * @param evaluator null on a node without a replica
+     * @param machine null on a node without a replica
      * @param replyBytesMax the largest reply that fits into a message
      */
     public record Context(
@@ -105,13 +110,26 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
             Duration electionTimeout,
             Codec codec,
             @Nullable Evaluator evaluator,
+            @Nullable StateMachine<?> machine,
             int replyBytesMax,
             WaitBudget budget,
             MemoryPool memory) {}
 
     private record PollId(UUID gatewayId, long id) {}
 
+    private record Payer(String group, String partition) {}
+
+    /** Lets any group's thread end a waiter or query of this one. */
+    private record Eviction(WaitDriver driver, Runnable evict) implements Runnable {
+        @Override
+        public void run() {
+            driver.post("evicted", now -> evict.run());
+        }
+    }
+
     private final Context context;
+    private final Partitions partitions;
+    private final PartitionUsage<Runnable> groupBytes = new PartitionUsage<>();
     private final WaitSettings settings;
     private final Client client;
     private final ClientDriver requests;
@@ -140,6 +158,7 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
     public WaitDriver(Context context, Client client, ClientDriver requests, Host host) {
         WaitBudget budget = context.budget();
         this.context = context;
+        this.partitions = context.machine() == null ? Partitions.NONE : Partitions.of(context.machine());
         this.settings = new WaitSettings(
                 context.group(), context.electionTimeout().toNanos(), budget.waitersMax(), budget.bytesMax());
         this.client = client;
@@ -169,13 +188,35 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
         WaitQuery poll = WaitQuery.of(query.query());
         if (poll == null) {
             return false;
+        } else if (!partitions.isDeclared() || closed) {
+            hold(wire, query, poll, null);
+            step();
+        } else {
+            runUserCode(() -> {
+                String partition = payerOf(poll.query());
+                post("poll", now -> hold(wire, query, poll, partition));
+            });
         }
+        return true;
+    }
+
+    /** Runs application code. */
+    private @Nullable String payerOf(Encoded query) {
+        try {
+            return Partitions.payerOf(context.machine(), context.codec().decode(query));
+        } catch (Throwable any) {
+            ApplicationErrors.rethrowIfFatal(any);
+            return partitions.unconfined(); // Its reader reports the failure.
+        }
+    }
+
+    private void hold(Wire wire, ClientRpc.Query query, WaitQuery poll, @Nullable String partition) {
         long now = nanos();
         long hold = Math.min(poll.holdMillis() * 1_000_000L, settings.checkNanos());
         Peer self = new Peer(context.node(), query.gatewayId());
         PollId id = new PollId(query.gatewayId(), query.id());
-        PollWaiter waiter =
-                new PollWaiter(this, query, poll, now + (hold > 0 ? hold : settings.overdueNanos()), reply -> {
+        PollWaiter waiter = new PollWaiter(
+                this, query, poll, partition, now + (hold > 0 ? hold : settings.overdueNanos()), reply -> {
                     firstReads.remove(id);
                     host.toGateway(wire.from().node(), new Wire(wire.group(), self, reply));
                 });
@@ -183,8 +224,6 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
             firstReads.put(id, waiter);
         }
         core.start(waiter, now);
-        step();
-        return true;
     }
 
     /** Drops another node's first read for a wait, which that node has cancelled. */
@@ -351,6 +390,30 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
     public void release() {
         admitted--;
         context.budget().release();
+    }
+
+    @Override
+    public void uses(Limit limit, Runnable evict, String partition, long amount) {
+        usageOf(limit).set(new Eviction(this, evict), new Payer(group(), partition), amount);
+    }
+
+    @Override
+    public boolean evictFor(Limit limit, String partition, long amount) {
+        List<Runnable> evicted = usageOf(limit).evictFor(new Payer(group(), partition), amount);
+        if (limit == Limit.PLACES && !evicted.isEmpty()) {
+            admitted++;
+            context.budget().replace();
+        }
+        evicted.forEach(Runnable::run);
+        return !evicted.isEmpty();
+    }
+
+    private PartitionUsage<Runnable> usageOf(Limit limit) {
+        return switch (limit) {
+            case PLACES -> context.budget().places;
+            case NODE_BYTES -> context.budget().bytes;
+            case GROUP_BYTES -> groupBytes;
+        };
     }
 
     @Override
