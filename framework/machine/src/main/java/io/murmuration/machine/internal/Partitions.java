@@ -30,8 +30,10 @@ public record Partitions(char separator) {
 
     /** A query with which the framework reads a page for one of the application's. */
     public interface RangeRead {
+        /** The kind, table or index. */
         PageSource source();
 
+        /** The range in it. */
         KeyRange positions();
     }
 
