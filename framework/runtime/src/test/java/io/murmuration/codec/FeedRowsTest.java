@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.Group;
+import io.murmuration.core.apply.LevelRules;
 import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.feed.FeedOffset;
@@ -79,13 +80,17 @@ final class FeedRowsTest {
         return new Meta(index, 2, Instant.ofEpochMilli(5), Duration.ofMillis(3), new UUID(8, 9), 0, 5);
     }
 
+    private static LevelRules rulesOf(int level) {
+        return new LevelRules(level, false);
+    }
+
     private FeedQuery.Events after(FeedOffset offset) {
         return feed.read(new FeedQuery.ReadEvents(offset, 1 << 20));
     }
 
     @Test
     void theStoredRowsAndOffsetsNeverChange() {
-        feed.publish("k", VALUE, at(1), false);
+        feed.publish("k", VALUE, at(1), rulesOf(6));
         feed.projections()
                 .apply(Projections.Change.REPORT.of(ProjectionRecord.absent("p").ownedBy("i/n")), 2, 5, 3);
         List<String> rows = new ArrayList<>();
@@ -102,7 +107,7 @@ final class FeedRowsTest {
 
     @Test
     void aTaggedOffsetAndTheHistoryOfARestoreNeverChange() {
-        feed.publish("k", VALUE, at(1), true);
+        feed.publish("k", VALUE, at(1), rulesOf(7));
         feed.fork(at(1).group(), 9);
 
         assertThat(feed.end() + " " + HexFormat.of().formatHex(store.table().valueOf(new byte[] {-1, 11})))
@@ -127,7 +132,7 @@ final class FeedRowsTest {
 
     @Test
     void theLastOffsetOutlivesItsEventAndASnapshot() {
-        feed.publish("k", VALUE, at(1), false);
+        feed.publish("k", VALUE, at(1), rulesOf(6));
         FeedOffset last = feed.end();
         feed.trim(2, 60_003);
         assertThat(after(FeedOffset.START).rows()).hasSize(1);
@@ -142,14 +147,51 @@ final class FeedRowsTest {
 
     @Test
     void theSizeLimitSparesOnlyTheEventsOfTheLatestFold() {
-        IntStream.range(0, 500).forEach(any -> feed.publish("k", VALUE, at(1), false));
+        IntStream.range(0, 500).forEach(any -> feed.publish("k", VALUE, at(1), rulesOf(6)));
         feed.trim(1, 3);
         assertThat(feed.count()).isEqualTo(500);
 
-        feed.publish("k", VALUE, at(2), false);
+        feed.publish("k", VALUE, at(2), rulesOf(6));
         feed.trim(2, 3);
 
-        assertThat(feed.view("", true, 3).bytes()).isBetween(7_000L, 8_000L);
+        assertThat(feed.count()).isEqualTo(1);
+    }
+
+    @Test
+    void theSizeLimitDropsWholeEntriesAndNoMoreThanItMust() {
+        for (int entry = 1; entry <= 100; entry++) {
+            for (int event = 0; event < 7; event++) {
+                feed.publish("k", VALUE, at(entry), rulesOf(8));
+            }
+            feed.trim(entry, 3);
+            assertThat(feed.count() % 7).isZero();
+        }
+
+        assertThat(feed.view("", true, 3).bytes()).isBetween(6_800L, 8_000L);
+    }
+
+    @Test
+    void aLargeLatestEntryOutlivesASnapshotAndExpiresAtOnce() {
+        IntStream.range(0, 5_000).forEach(any -> feed.publish("k", VALUE, at(1), rulesOf(7)));
+        feed.restored();
+        feed.trim(2, 3);
+        assertThat(feed.count()).isEqualTo(5_000);
+
+        feed.trim(3, 62_000);
+
+        assertThat(feed.count()).isZero();
+    }
+
+    @Test
+    void theMarkOfAnEntryNeverChanges() {
+        feed.publish("k", VALUE, at(1), rulesOf(8));
+        feed.publish("k", VALUE, at(1), rulesOf(8));
+
+        List<String> rows = after(FeedOffset.START).rows().stream()
+                .map(HexFormat.of()::formatHex)
+                .toList();
+        assertThat(rows.get(0)).endsWith("016b07014502010201");
+        assertThat(rows.get(1)).endsWith("016b070145020102");
     }
 
     @Test
@@ -158,7 +200,7 @@ final class FeedRowsTest {
                 .apply(Projections.Change.REPORT.of(ProjectionRecord.absent("p").ownedBy("i/n")), 1, 5, 3);
         assertThat(feed.view("p", true, 70_000).projections().get(0).failure()).isEmpty();
 
-        feed.publish("k", VALUE, at(2), false);
+        feed.publish("k", VALUE, at(2), rulesOf(6));
 
         assertThat(feed.view("p", true, 50_000).projections().get(0).failure()).isEmpty();
         assertThat(feed.view("p", true, 70_000).projections().get(0).failure()).startsWith("No node runs it.");

@@ -16,11 +16,19 @@ final class FeedMutants {
                 Mutant.of("skipped event", SOURCE, "a projection misses a change")
                         .patch(
                                 "actor/feed/ProjectionWorker.java",
-                                "pending.addAll(items);",
-                                "pending.addAll(items.subList(items.size() / 8, items.size()));")
+                                "pending.add(items,",
+                                "pending.add(items.subList(items.size() / 8, items.size()),")
                         .withFaults(FEED + "LOSS")
                         .caughtBy("EVENT_ONCE")
                         .from(2),
+                Mutant.of("batch is cut inside an entry", SOURCE, "a target holds half a transfer")
+                        .patch("actor/feed/PendingItems.java", "!(page.get(at) instanceof Feed.Event<E>)", "true")
+                        .withFaults(FEED + "LOSS")
+                        .caughtBy("WHOLE_ENTRIES"),
+                Mutant.of("retention cuts an entry", SOURCE, "the oldest events are half a transfer")
+                        .patch("core/apply/feed/FeedRows.java", "if (begins && (", "if ((")
+                        .withFaults(FEED + "LOSS")
+                        .caughtBy("WHOLE_ENTRIES"),
                 Mutant.of("doubled event", SOURCE, "a commit whose answer was lost is repeated")
                         .patch("actor/feed/ProjectionWorker.java", "written(stored);", "adopt(stored); proceed();")
                         .withFaults(FEED + "LOSS")

@@ -18,6 +18,7 @@ import io.murmuration.machine.spi.StateWrapper;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -54,6 +55,11 @@ public final class FeedCursor<E> {
     private FeedOffset pageStart = FeedOffset.START;
     private boolean caughtUp;
 
+    /** The last event that was returned, without its value. */
+    private @Nullable EventRow previous;
+
+    private Entries entries = new Entries(new BitSet(), 0);
+
     /** Whether a feed has issued the offset. A replica takes a bootstrapped feed's first one for any feed's start. */
     private boolean exact;
 
@@ -65,6 +71,15 @@ public final class FeedCursor<E> {
     private int doubts;
     private boolean closed;
     private CompletableFuture<?> waiting = new CompletableFuture<>();
+
+    /**
+     * How a page of events divides into log entries.
+     *
+     * @param boundaries has the number of an event if an entry ends just before it, and the number of events if one is
+     *     known to end with the page
+     * @param bytes the stored size of the page
+     */
+    record Entries(BitSet boundaries, long bytes) {}
 
     /** Reads the events after an offset. */
     public FeedCursor(ClientFeed<E> feed, int shard, FeedOffset after, int pageBytes) {
@@ -95,6 +110,11 @@ public final class FeedCursor<E> {
     /** The offset before the last page of events. */
     public synchronized FeedOffset pageStart() {
         return pageStart;
+    }
+
+    /** Describes the last page that had events. */
+    synchronized Entries entries() {
+        return entries;
     }
 
     /**
@@ -188,8 +208,10 @@ public final class FeedCursor<E> {
             return null;
         }
         List<Feed.Item<E>> items = new ArrayList<>(rows.size());
+        BitSet boundaries = new BitSet();
         for (byte[] stored : rows) {
             EventRow row = EventRow.of(stored);
+            boundaries.set(items.size(), previous != null && row.beginsEntryAfter(previous));
             FeedOffset next = new FeedOffset(offset.count() + 1, row.history());
             try {
                 items.add(new Feed.Event<>(
@@ -206,8 +228,15 @@ public final class FeedCursor<E> {
                 break;
             }
             offset = next;
+            previous = row.withoutValue();
         }
         caughtUp = offset.count() == page.end();
+        if (caughtUp) {
+            // A replica answers only between two entries.
+            boundaries.set(items.size());
+        }
+        entries = new Entries(
+                boundaries, rows.stream().mapToLong(row -> row.length).sum());
         return items;
     }
 

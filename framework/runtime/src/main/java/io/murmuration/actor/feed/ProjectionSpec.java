@@ -4,6 +4,7 @@ import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.ProjectionRecord;
 import io.murmuration.machine.internal.Kinds;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,6 +18,7 @@ import org.slf4j.Logger;
  * @param targets creates the target of a shard, without blocking
  * @param threads calls the targets
  * @param tickNanos the interval of its reports, from which all other delays follow
+ * @param largeEntries has a permit for each shard that may hold an entry of several pages, which bounds the memory
  */
 public record ProjectionSpec<E>(
         String name,
@@ -27,7 +29,23 @@ public record ProjectionSpec<E>(
         IntFunction<Target<E>> targets,
         Executor threads,
         long tickNanos,
-        Logger log) {
+        Logger log,
+        Semaphore largeEntries) {
+    private static final int LARGE_ENTRIES_MAX = 2;
+
+    public ProjectionSpec(
+            String name,
+            ClientFeed<E> feed,
+            String instance,
+            @Nullable FeedOffset start,
+            boolean resets,
+            IntFunction<Target<E>> targets,
+            Executor threads,
+            long tickNanos,
+            Logger log) {
+        this(name, feed, instance, start, resets, targets, threads, tickNanos, log, new Semaphore(LARGE_ENTRIES_MAX));
+    }
+
     public ProjectionSpec {
         Kinds.requireName("projection", name);
         if (start == null) {

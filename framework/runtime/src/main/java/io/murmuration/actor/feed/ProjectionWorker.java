@@ -5,29 +5,33 @@ import io.murmuration.FeedException;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedOrigin;
 import io.murmuration.core.apply.feed.FeedQuery;
+import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.feed.ProjectionNotes;
 import io.murmuration.core.apply.feed.ProjectionNotes.Standing;
 import io.murmuration.core.apply.feed.ProjectionRecord;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.internal.ApplicationErrors;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies one shard's feed into a {@link Target}, until a failure pauses it. Its batches then start again at one item,
- * which finds the item that a handler cannot process. Guarded by its {@link ProjectionRunner}.
+ * Copies one shard's feed into a {@link Target}, until a failure pauses it. A batch has whole log entries. After a
+ * failure, batches start again at one entry, which finds the one that a handler cannot process. Guarded by its
+ * {@link ProjectionRunner}.
  */
 final class ProjectionWorker<E> {
     private static final int BATCH_MAX = 1_024;
 
     /** Each empty page has waited for {@link FeedCursor#TIMEOUT}. */
     private static final int EMPTY_PAGES_PER_CHECK = 3;
+
+    private static final int PERMIT_POLLS_PER_TICK = 20;
 
     private static final String WAITS =
             "It waits for shard 0, which has stopped, because the target may hold the data of other shards.";
@@ -39,7 +43,11 @@ final class ProjectionWorker<E> {
     private final String id;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     final long wanted;
-    private final ArrayDeque<Feed.Item<E>> pending = new ArrayDeque<>();
+    private final PendingItems<E> pending = new PendingItems<>();
+
+    /** Whether it has one of {@link ProjectionSpec#largeEntries}. */
+    private boolean holdsLargeEntry;
+
     private @Nullable FeedCursor<E> cursor;
     private final ProjectionRecord initial;
     private final FailureText failure;
@@ -127,7 +135,7 @@ final class ProjectionWorker<E> {
      * event was dropped.
      */
     boolean isIrreplaceable(long dropped) {
-        return reachesTarget && !pending.isEmpty() && (loaded > 0 || (notes.refused() && count < dropped));
+        return reachesTarget && pending.hasWhole() && (loaded > 0 || (notes.refused() && count < dropped));
     }
 
     void recorded(ProjectionRecord known) {
@@ -143,7 +151,7 @@ final class ProjectionWorker<E> {
         Standing standing = notes.standing();
         call(
                 () -> TargetPositions.read(target, shard, spec.feed().shards(), standing),
-                "The target cannot be opened",
+                thrown -> "The target cannot be opened",
                 this::opened);
     }
 
@@ -156,6 +164,7 @@ final class ProjectionWorker<E> {
             proceed();
         } else {
             dropCursor();
+            refusals = stored.equals(position) ? refusals : 0;
             position = stored;
             if (found.dependsOnFirstShard()) {
                 awaitFirstShard(found);
@@ -207,7 +216,6 @@ final class ProjectionWorker<E> {
         boolean upgraded = !spec.feed().access().isRemote() && origin.featureLevel() >= FeatureLevel.LOGGED_RESULTS;
         layout = upgraded || !own.rule().isEmpty() ? own : ShardLayout.UNKNOWN;
         attempted = null;
-        refusals = 0;
         resets = false;
         suspect = false;
         moves = true;
@@ -302,19 +310,41 @@ final class ProjectionWorker<E> {
     }
 
     private void proceed() {
-        if (!pending.isEmpty()) {
+        if (pending.hasWhole()) {
             write();
         } else if (attempted != null) {
             // While it waited for items, another node would take over, and none would report the failure.
             write(List.of(), attempted);
-        } else {
+        } else if (mayRead()) {
             whenRead(Objects.requireNonNull(cursor).next(), this::read);
+        } else {
+            spec.feed().access().later(spec.tickNanos() / PERMIT_POLLS_PER_TICK, () -> step(this::proceed));
+        }
+    }
+
+    private boolean mayRead() {
+        // A small entry can be on two pages, and a page can be one large event.
+        boolean large = pending.incompleteBytes() > 2L * Math.min(spec.feed().pageBytes(), FeedRows.PAGE_BYTES_MAX);
+        holdsLargeEntry = holdsLargeEntry || (large && spec.largeEntries().tryAcquire());
+        return holdsLargeEntry || !large;
+    }
+
+    private void releaseLargeEntry() {
+        if (holdsLargeEntry) {
+            holdsLargeEntry = false;
+            spec.largeEntries().release();
         }
     }
 
     /** A reset waits for the first page, so that nothing is discarded which cannot be rebuilt. */
     private void read(List<Feed.Item<E>> items) {
-        pending.addAll(items);
+        pending.add(items, Objects.requireNonNull(cursor).entries());
+        if (!pending.hasWhole() && pending.incompleteBytes() > 0) {
+            // The cursor's offset is inside an entry, so it must not be stored.
+            stalledTicks = items.isEmpty() ? stalledTicks : 0;
+            proceed();
+            return;
+        }
         boolean hasOffset = !(resets && spec.loadsState())
                 && Objects.requireNonNull(cursor).offset().count() >= 0;
         if (!items.isEmpty() || (moves && hasOffset)) {
@@ -349,8 +379,7 @@ final class ProjectionWorker<E> {
 
     /** A target that refuses any item of the first page also rolls back an automatic reset. */
     private void write() {
-        List<Feed.Item<E>> items =
-                pending.stream().limit(resets && replaces ? BATCH_MAX : batch).toList();
+        List<Feed.Item<E>> items = pending.batch(resets && replaces ? BATCH_MAX : batch);
         write(items, after(items));
     }
 
@@ -359,17 +388,23 @@ final class ProjectionWorker<E> {
         boolean first = resets;
         attempted = to;
         attemptedItems = items.size();
-        String problem = items.isEmpty()
-                ? (first ? "The target cannot be reset" : "The target cannot store its offset")
-                : (items.size() == 1 ? describe(items.get(0)) : "A batch") + " cannot be processed"
-                        + (first && spec.resets() ? ", or the reset before it has failed" : "");
         call(
                 () -> {
                     target.write(from, to.text(), first, items);
                     return to;
                 },
-                problem,
+                thrown -> problemWith(items, first, thrown),
                 this::written);
+    }
+
+    private String problemWith(List<Feed.Item<E>> items, boolean first, Throwable thrown) {
+        if (items.isEmpty()) {
+            return first ? "The target cannot be reset" : "The target cannot store its offset";
+        }
+        return target.isTransient(thrown)
+                ? WriteProblems.TRANSIENT
+                : WriteProblems.of(items, pending.isIndivisible(items.size()), target.refusedItem())
+                        + (first && spec.resets() ? ", or the reset before it has failed" : "");
     }
 
     private long nextGeneration() {
@@ -388,21 +423,9 @@ final class ProjectionWorker<E> {
         return Position.at(nextGeneration(), offset, layout, null);
     }
 
-    private static String describe(Feed.Item<?> item) {
-        if (item instanceof Feed.Event<?> event) {
-            return "The event " + event.offset() + " ("
-                    + event.value().getClass().getSimpleName() + ", key \"" + event.key() + "\")";
-        }
-        return item instanceof Feed.State<?> state
-                ? "The " + state.value().getClass().getSimpleName() + " \"" + (state.key() + " " + state.row()).strip()
-                        + "\""
-                : "The end of the state";
-    }
-
     private void written(Position to) {
-        for (int done = 0; done < attemptedItems; done++) {
-            pending.remove();
-        }
+        pending.remove(attemptedItems);
+        releaseLargeEntry();
         // A batch should take about a tick, and grows only while it is used.
         batch = stalledTicks > 1 && attemptedItems > 1
                 ? attemptedItems / 2
@@ -450,15 +473,19 @@ final class ProjectionWorker<E> {
     }
 
     private void targetFailed(String problem, Throwable thrown) {
-        if (reachesTarget && !resets && pending.peek() instanceof Feed.Event<E> && ++refusals > 1) {
+        if (reachesTarget && !resets && pending.beginsWithEvent() && ++refusals > 1) {
             notes = notes.withRefused(true);
+        }
+        if (holdsLargeEntry) {
+            // It reads the entry again, so that shards which fail neither fill the heap nor hold up the others.
+            dropCursor();
         }
         String cause = Causes.describe(thrown);
         failure.note(cause);
         failed(problem + ": " + cause, thrown);
     }
 
-    private <T> void call(Callable<T> blocking, String problem, Consumer<T> then) {
+    private <T> void call(Callable<T> blocking, Function<Throwable, String> problem, Consumer<T> then) {
         inTarget = true;
         spec.threads().execute(() -> {
             Runnable result = isStopped() ? () -> {} : outcome(blocking, problem, then);
@@ -472,13 +499,13 @@ final class ProjectionWorker<E> {
         });
     }
 
-    private <T> Runnable outcome(Callable<T> blocking, String problem, Consumer<T> then) {
+    private <T> Runnable outcome(Callable<T> blocking, Function<Throwable, String> problem, Consumer<T> then) {
         try {
             T stored = blocking.call();
             return () -> then.accept(stored);
         } catch (Throwable any) {
             Throwable thrown = ApplicationErrors.describable(any);
-            return () -> targetFailed(problem, thrown);
+            return () -> targetFailed(problem.apply(thrown), thrown);
         }
     }
 
@@ -505,6 +532,7 @@ final class ProjectionWorker<E> {
         FeedCursor<E> dropped = cursor;
         cursor = null;
         pending.clear();
+        releaseLargeEntry();
         if (dropped != null) {
             dropped.close();
         }

@@ -25,6 +25,7 @@ public interface Target<E> {
      * {@code from}.
      *
      * @param resets whether to discard first what the shard has written so far
+     * @param items has all events of a log entry that the target lacks, or none
      */
     void write(String from, String to, boolean resets, List<Feed.Item<E>> items) throws Exception;
 
@@ -36,6 +37,16 @@ public interface Target<E> {
      * remedy. It does not block.
      */
     default boolean isPartial() {
+        return false;
+    }
+
+    /** The item at which the last write has failed, or null if that is not known. It does not block. */
+    default Feed.@Nullable Item<E> refusedItem() {
+        return null;
+    }
+
+    /** Whether a failure says nothing about the items, as after a deadlock or a lost connection. It does not block. */
+    default boolean isTransient(Throwable failure) {
         return false;
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.Feed;
+import io.murmuration.core.apply.feed.EventRow;
 import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedQuery;
@@ -16,6 +17,7 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Entities;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +44,7 @@ final class ProjectionRulesTest {
         String position = "";
         String outage;
         Predicate<Feed.Item<?>> refuses = item -> false;
+        final List<String> commits = new ArrayList<>();
         boolean knowsOfEarlierWrites;
         Map<Integer, Letters> otherShards = Map.of();
 
@@ -75,6 +78,7 @@ final class ProjectionRulesTest {
                         ? event.value()
                         : item instanceof Feed.State<?> state ? state.value() : "";
             }
+            commits.add(letters);
         }
     }
 
@@ -141,6 +145,73 @@ final class ProjectionRulesTest {
             target = new Letters();
             script.run();
         }
+    }
+
+    @Test
+    void eachCommitHasWholeEntriesHoweverManyPagesTheyFill() {
+        atBothLevels(() -> {
+            for (int keyBytes : List.of(1, 1, 50_000, 1, 100_000, 20_000, 1)) {
+                shard.publishTogether("abcde.", keyBytes);
+            }
+            shard.publishTogether("x".repeat(3_000) + ".", 1);
+            begin(START, "");
+
+            assertCurrent(shard.state);
+            assertThat(target.commits).allMatch(letters -> letters.isEmpty() || letters.endsWith("."));
+        });
+    }
+
+    @Test
+    void aRefusedEventHoldsBackItsWholeEntryAndNoEarlierOne() {
+        for (int keyBytes : List.of(1, 100_000)) {
+            atBothLevels(() -> {
+                target.refuses = item ->
+                        item instanceof Feed.Event<?> event && event.value().equals("X");
+                List.of("ab", "cd", "efghXi", "jk").forEach(entry -> shard.publishTogether(entry, keyBytes));
+                begin(START, "");
+                assertThat(target.letters).isEqualTo("abcd");
+                assertThat(shard.record().failure()).contains("The event 5-");
+                assertThat(shard.record().notes().refused()).isTrue();
+                assertThat(shard.largeEntries.availablePermits()).isOne();
+
+                target.refuses = item -> false;
+                shard.run(TICKS);
+                assertCurrent("abcdefghXijk");
+            });
+        }
+    }
+
+    @Test
+    void aPositionInsideAnEntryIsFollowedByTheRestOfIt() {
+        shard.publishTogether("a", 1);
+        begin(START, "");
+        shard.crash();
+        FeedOffset before = shard.feed.end();
+        shard.publishTogether("bcd", 1);
+        byte[] row = shard.feed.read(new FeedQuery.ReadEvents(before, 0)).rows().get(0);
+        target.position = target.position.replace(
+                before.toString(), new FeedOffset(2, EventRow.of(row).history()).toString());
+        target.letters = "ab";
+        target.commits.clear();
+
+        runOn(shard);
+
+        assertThat(target.commits).containsExactly("abcd");
+    }
+
+    @Test
+    void aLargeEntryWaitsUntilOtherShardsHaveWrittenTheirs() {
+        begin(START, "");
+        shard.largeEntries.acquireUninterruptibly();
+        shard.publishTogether("abcdef", 100_000);
+        shard.run(3);
+        assertThat(target.letters).isEmpty();
+
+        shard.largeEntries.release();
+        shard.run(TICKS);
+
+        assertCurrent("abcdef");
+        assertThat(shard.largeEntries.availablePermits()).isOne();
     }
 
     @Test

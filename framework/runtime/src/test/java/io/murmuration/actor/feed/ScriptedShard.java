@@ -3,6 +3,7 @@ package io.murmuration.actor.feed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.NotAppliedException;
+import io.murmuration.core.apply.LevelRules;
 import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.feed.FeedLoader;
@@ -37,6 +38,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -62,6 +64,7 @@ final class ScriptedShard {
     final FeedRows feed;
     final List<ProjectionRunner<?>> runners = new ArrayList<>();
     final Queue<SubstituteLoggingEvent> logged = new ArrayDeque<>();
+    final Semaphore largeEntries = new Semaphore(1);
     String state = "";
     int shards = 1;
     StateMachine<?> machine;
@@ -118,11 +121,23 @@ final class ScriptedShard {
     }
 
     void publish(String letters) {
+        letters.chars().forEach(letter -> publishTogether(Character.toString(letter), 1));
+    }
+
+    /** Publishes the letters in one entry, each with this many bytes in its key. */
+    void publishTogether(String letters, int keyBytes) {
         state += letters;
+        Meta meta = nextEntry();
         for (byte letter : letters.getBytes(UTF_8)) {
-            Meta meta = new Meta(++index, 1, Instant.EPOCH, Duration.ofMillis(millis), id, 0, 0);
-            feed.publish("k", new Encoded(1, "", new byte[] {letter}), meta, level >= FeatureLevel.LOGGED_RESULTS);
+            feed.publish(
+                    "k".repeat(keyBytes), new Encoded(1, "", new byte[] {letter}), meta, new LevelRules(level, false));
         }
+    }
+
+    /** From level 8, entries share their time. */
+    private Meta nextEntry() {
+        Instant time = Instant.ofEpochMilli(level < FeatureLevel.BOUNDED_REPLIES ? index : 0);
+        return new Meta(++index, 1, time, Duration.ofMillis(millis), id, 0, 0);
     }
 
     void dropEvents() {
@@ -149,7 +164,8 @@ final class ScriptedShard {
                 shard -> target,
                 tasks::add,
                 1,
-                new SubstituteLogger("p", logged, false));
+                new SubstituteLogger("p", logged, false),
+                largeEntries);
         runners.add(new ProjectionRunner<>(spec, number));
     }
 
@@ -196,7 +212,8 @@ final class ScriptedShard {
             case "peekFeed" -> node.equals("client") ? null : soon(() -> answer(given[1]));
             case "awaitFeed" -> waitOneTick((FeedQuery.ReadEvents) given[1]);
             case "changeProjection" -> soon(() -> change((String) given[1]));
-            case "later" -> given[0].equals(0L) && tasks.add((Runnable) given[1]);
+            case "later" ->
+                given[0].equals(0L) && (largeEntries.availablePermits() == 0 ? waits : tasks).add((Runnable) given[1]);
             default -> throw new UnsupportedOperationException(method);
         });
     }

@@ -82,8 +82,13 @@ public record LevelRules(int level, boolean standalone) {
     }
 
     /** Whether the offset of an event names the group that has published it. */
-    boolean tagsOffsets() {
+    public boolean tagsOffsets() {
         return level >= FeatureLevel.LOGGED_RESULTS;
+    }
+
+    /** Whether the row of an event says that it is the first of its log entry. */
+    public boolean marksEntriesInFeed() {
+        return level >= FeatureLevel.BOUNDED_REPLIES;
     }
 
     /** Whether the digests for a replay list the parts of their types. */

@@ -217,7 +217,7 @@ public final class ManagedTables {
                 chain.addAction(key, due, each.digest());
             } else if (each.action() instanceof Action.Publish) {
                 if (feed != null) {
-                    feed.publish(key, value, meta, rules.tagsOffsets());
+                    feed.publish(key, value, meta, rules);
                 }
                 chain.addAction(key, OutcomeChain.PUBLISHED, each.digest());
             } else {

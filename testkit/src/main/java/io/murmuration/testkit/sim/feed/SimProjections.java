@@ -162,6 +162,10 @@ public final class SimProjections {
                     inspect(view, shard, lag.projection());
                     followAdvice(admin, shard, lag.projection());
                 })));
+        admin.access()
+                .readFeed(shard, new FeedQuery.ReadEvents(FeedOffset.OLDEST, 0), admin.timeout())
+                .thenAccept(page -> engine.checked(
+                        () -> table(STATE, shard).requireBetweenEntries(page.after(), "The retention has dropped")));
         if (rewritten.getAsBoolean() && hasOneHistory(shard)) {
             keepIfUndone(admin, shard);
         }

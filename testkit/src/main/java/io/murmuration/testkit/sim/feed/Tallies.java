@@ -1,9 +1,11 @@
 package io.murmuration.testkit.sim.feed;
 
+import io.murmuration.Feed;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
+import io.murmuration.machine.EntityBuilder;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Page;
@@ -28,6 +30,7 @@ public final class Tallies implements Workload {
     static final Tally NONE = new Tally(0);
 
     private final boolean entities;
+    private final boolean atomic;
     private final int keys;
     private final int shards;
     private final Duration time;
@@ -39,8 +42,15 @@ public final class Tallies implements Workload {
 
     record Changed(Tally before, Tally after) {}
 
+    sealed interface Keyed {
+        String key();
+    }
+
     /** Changes a tally several times, or deletes it for 0. With a delay, it does that again later. */
-    record Change(String key, int times, int delayMillis) implements Command<Void> {}
+    record Change(String key, int times, int delayMillis) implements Command<Void>, Keyed {}
+
+    /** Changes a tally and two others of its partition, in one atomic command. */
+    record Spread(String key, int times) implements Command<Void>, Keyed {}
 
     public Tallies(long seed) {
         SimRandom random = SimRandom.named(seed, "tallies");
@@ -49,6 +59,7 @@ public final class Tallies implements Workload {
         this.shards = random.nextInt(1, 3);
         this.time = Duration.ofMillis(random.nextInt(1_000, 8_000));
         this.bytes = 4_096L << random.nextInt(4);
+        this.atomic = entities && random.nextBoolean();
     }
 
     public StateMachine<?> machine() {
@@ -63,13 +74,33 @@ public final class Tallies implements Workload {
     }
 
     private StateMachine<Entities<Tally>> ofEntities() {
-        return Entities.startingFrom(NONE, Change.class, Change::key)
-                .on(Change.class, (tally, change, meta) -> {
+        EntityBuilder<Tally> builder = atomic ? withCalls() : Entities.startingFrom(NONE, Change.class, Change::key);
+        return builder.on(Change.class, (tally, change, meta) -> {
                     Applied<Tally, Void> result = change(tally, change, meta, "");
                     return change.times() == 0 ? result.delete() : result;
                 })
                 .publishing(Changed.class, time, bytes)
                 .build();
+    }
+
+    private static EntityBuilder<Tally> withCalls() {
+        return Entities.startingFrom(NONE, Keyed.class, Keyed::key)
+                .partitionedAt('/')
+                .calling(Change.class)
+                .onRows(Spread.class, (tally, rows, spread, meta) -> {
+                    rows.call(new Change(spread.key() + "/a", spread.times(), 0));
+                    rows.call(new Change(spread.key() + "/b", 1, 0));
+                    return change(tally, new Change(spread.key(), 1, 0), meta, "");
+                });
+    }
+
+    /** Identifies the log entry of an event by its index and time. A deletion is alone in its entry, and has none. */
+    static List<Long> entryOf(Feed.Event<Changed> event) {
+        long millis = event.time().toEpochMilli();
+        Changed changed = event.value();
+        return changed.after().equals(NONE)
+                ? List.of()
+                : List.of(changed.after().hash() - 31 * (changed.before().hash() + millis), millis);
     }
 
     private StateMachine<All> plain() {
@@ -120,6 +151,9 @@ public final class Tallies implements Workload {
 
     @Override
     public Command<?> next(RandomGenerator random, int caller) {
+        if (atomic && random.nextInt(3) == 0) {
+            return new Spread("k" + random.nextInt(keys), random.nextInt(1, 4));
+        }
         return new Change(
                 "k" + random.nextInt(keys),
                 random.nextInt(4) == 0 ? random.nextInt(4) : 1,

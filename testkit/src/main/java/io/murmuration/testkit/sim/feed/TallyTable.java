@@ -9,8 +9,10 @@ import io.murmuration.testkit.sim.profile.FaultProfile;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,12 @@ final class TallyTable implements Target<Tallies.Changed> {
 
     /** The tallies at each offset that it has had. A resumed target keeps later ones, but the next event fits these. */
     private final Map<FeedOffset, Map<String, Tallies.Tally>> earlier = new HashMap<>();
+
+    /** The offsets that it has seen between two events of one log entry. */
+    private final Set<FeedOffset> insideEntries = new HashSet<>();
+
+    /** The entry of the event before each offset. */
+    private final Map<FeedOffset, List<Long>> entries = new HashMap<>();
 
     /** The position from which only a rebuild may reset it, while the condition holds. */
     private String kept = "";
@@ -123,9 +131,33 @@ final class TallyTable implements Target<Tallies.Changed> {
             tallies.clear();
             tallies.putAll(had);
         }
+        FeedOffset from = resets ? null : offsetIn(position);
         position = to;
         furthest = Math.max(furthest, next == null ? 0 : next.count());
         items.forEach(this::apply);
+        noteEntries(from, items);
+        requireBetweenEntries(from, "A projection has committed");
+        requireBetweenEntries(next, "A projection has committed");
+    }
+
+    private void noteEntries(@Nullable FeedOffset from, List<Feed.Item<Tallies.Changed>> items) {
+        FeedOffset before = from;
+        for (Feed.Item<Tallies.Changed> item : items) {
+            if (item instanceof Feed.Event<Tallies.Changed> event) {
+                List<Long> entry = Tallies.entryOf(event);
+                if (before != null && !entry.isEmpty() && entry.equals(entries.get(before))) {
+                    insideEntries.add(before);
+                }
+                before = FeedOffset.parse(event.offset());
+                entries.put(before, entry);
+            }
+        }
+    }
+
+    void requireBetweenEntries(@Nullable FeedOffset offset, String act) {
+        if (insideEntries.contains(offset)) {
+            throw Invariant.WHOLE_ENTRIES.violatedBy(act + " the events up to " + offset + ", inside a log entry.");
+        }
     }
 
     private void apply(Feed.Item<Tallies.Changed> item) {

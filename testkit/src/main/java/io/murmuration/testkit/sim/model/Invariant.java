@@ -102,6 +102,7 @@ public enum Invariant {
 
     CATCH_UP_WASTE("Without loss, a replica is sent at most 1.5 times the bytes that it lacks."),
     EVENT_ONCE("A projection gets the state and then each later event exactly once, in order, or is told of the gap."),
+    WHOLE_ENTRIES("A projection commits the events of a log entry together, and the retention drops them together."),
     TARGET_KEPT("Only a rebuild erases a target that has events of another history, or that refuses events."),
     RESTORABLE("Each time that an archive has reported or lists can be restored, from one history without a gap."),
     CUT_CLOSED("In a cut, each sent command is applied once or still pending, and each applied one was sent."),

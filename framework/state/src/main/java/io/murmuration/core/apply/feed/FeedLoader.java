@@ -27,7 +27,7 @@ public final class FeedLoader {
     }
 
     public void add(long history, long elapsedMillis, long timeMillis, String key, Encoded value) {
-        byte[] stored = new EventRow(history, position, elapsedMillis, timeMillis, key, value).stored();
+        byte[] stored = new EventRow(history, position, elapsedMillis, timeMillis, key, value, false).stored();
         rows.accept(FeedTable.event(count++), stored);
         position += EventRow.OVERHEAD_BYTES + stored.length;
     }

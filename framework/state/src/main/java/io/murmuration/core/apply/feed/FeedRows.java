@@ -1,5 +1,6 @@
 package io.murmuration.core.apply.feed;
 
+import io.murmuration.core.apply.LevelRules;
 import io.murmuration.core.apply.feed.FeedQuery.Presence;
 import io.murmuration.core.apply.rows.RowInput;
 import io.murmuration.core.apply.rows.RowOutput;
@@ -17,8 +18,8 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * The events of one replica. All replicas number them alike, but each drops the oldest on its own: no fold can read
- * them, so their sizes and the node's memory decide no result. Any method may read the disk. Not thread-safe.
+ * The events of one replica. All replicas number them alike, but each drops the oldest entries' on its own: no fold can
+ * read them, so their sizes and the node's memory decide no result. Any method may read the disk. Not thread-safe.
  */
 public final class FeedRows {
     /** The size of a page, which leaves a message room for its other fields. */
@@ -84,17 +85,31 @@ public final class FeedRows {
         history = FeedHistory.read(head);
         end = first;
         endPosition = firstPosition;
+        latestIndex = 0;
         latestPosition = firstPosition;
         Cells.Cell last = table.current()
                 .scan(FeedTable.event(first.count()), FeedTable.event(Long.MAX_VALUE), true, any -> false);
         if (last != null) {
             EventRow event = EventRow.of(last.stored());
             end = new FeedOffset(FeedTable.countIn(last.key()) + 1, event.history());
-            latestPosition = event.position();
-            endPosition = latestPosition + sizeOf(last.stored());
+            latestPosition = startOfEntry(event);
+            endPosition = event.position() + sizeOf(last.stored());
             firstMillis = eventAfter(first.count()).elapsedMillis();
         }
         loaded = true;
+    }
+
+    /** The position at which the entry of the last event begins. */
+    private long startOfEntry(EventRow last) {
+        EventRow event = last;
+        for (long count = end.count() - 2; count >= first.count() && !event.marked(); count--) {
+            EventRow previous = eventAfter(count);
+            if (event.beginsEntryAfter(previous)) {
+                break;
+            }
+            event = previous;
+        }
+        return event.position();
     }
 
     static byte[] headOf(FeedOffset offset, long position, FeedHistory history) {
@@ -160,7 +175,8 @@ public final class FeedRows {
                 : declaredBytes;
     }
 
-    public void publish(String key, Encoded value, Meta meta, boolean tagged) {
+    public void publish(String key, Encoded value, Meta meta, LevelRules rules) {
+        boolean tagged = rules.tagsOffsets();
         long elapsed = meta.elapsed().toMillis();
         firstMillis = count() == 0 ? elapsed : firstMillis;
         if (tagged && history.taggedFrom() > end.count()) {
@@ -169,13 +185,15 @@ public final class FeedRows {
         } else if (end.count() == 0) {
             storeHead(meta.index());
         }
+        boolean marked = meta.index() != latestIndex && rules.marksEntriesInFeed();
         if (meta.index() != latestIndex) {
             latestIndex = meta.index();
             latestPosition = endPosition;
         }
         FeedOffset next = end.next(meta, tagged);
-        byte[] stored =
-                new EventRow(next.history(), endPosition, elapsed, meta.time().toEpochMilli(), key, value).stored();
+        byte[] stored = new EventRow(
+                        next.history(), endPosition, elapsed, meta.time().toEpochMilli(), key, value, marked)
+                .stored();
         table.replace(FeedTable.event(end.count()), 0, stored, meta.index());
         end = next;
         endPosition += sizeOf(stored);
@@ -197,7 +215,7 @@ public final class FeedRows {
         return droppedEarly;
     }
 
-    /** Drops old events, at the end of an entry. */
+    /** Drops the events of old entries, at the end of an entry. Those of one entry are dropped together. */
     public void trim(long index, long elapsedMillis) {
         if (!isOverdue(elapsedMillis)) {
             return;
@@ -205,10 +223,15 @@ public final class FeedRows {
         long bytes = bytesMax() - (exceeds(bytesMax()) ? Math.min(TRIM_BYTES / 4, bytesMax() / BATCHES) : 0);
         droppedEarly |= exceeds(bytesMax()) && bytesMax() < declaredBytes;
         long until = firstPosition + TRIM_BYTES + (index == latestIndex ? endPosition - latestPosition : 0);
+        EventRow[] previous = {eventAfter(first.count())};
+        long from = firstPosition;
         scan(first.count(), stored -> {
             EventRow event = EventRow.of(stored);
+            boolean begins =
+                    firstPosition == from || firstPosition == latestPosition || event.beginsEntryAfter(previous[0]);
+            previous[0] = event;
             firstMillis = event.elapsedMillis();
-            if (firstPosition >= until || !(exceeds(bytes) || elapsedMillis - firstMillis > millisMax)) {
+            if (begins && (firstPosition >= until || !(exceeds(bytes) || elapsedMillis - firstMillis > millisMax))) {
                 return false;
             }
             table.replace(FeedTable.event(first.count()), stored.length, Row.DELETED, index);
