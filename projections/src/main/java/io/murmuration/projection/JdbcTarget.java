@@ -9,6 +9,8 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLRecoverableException;
+import java.sql.SQLTransientException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,12 +36,18 @@ final class JdbcTarget<E> implements Target<E> {
     private static final int NETWORK_MILLIS = 60_000;
     private static final int RESET_MILLIS = 3_600_000;
 
+    /** How often a transaction is tried that the database rolls back because of a conflict. */
+    private static final int ATTEMPTS_MAX = 16;
+
     // SQL states, and classes of them.
     private static final String ROLLED_BACK = "40";
     private static final String INVALID_ACCESS = "42";
     private static final String NO_PRIVILEGE = "42501";
     private static final String LOCK_TIMEOUT = "55P03";
     private static final String STATEMENT_TIMEOUT = "57014";
+
+    /** A conflict, a lost connection, a lack of resources, a shutdown or timeout, a fault of the disk, or a standby. */
+    private static final List<String> TRANSIENT = List.of(ROLLED_BACK, "08", "53", LOCK_TIMEOUT, "57", "58", "25006");
 
     record Handlers<E>(
             Handler<Feed.Event<E>> event,
@@ -60,7 +68,9 @@ final class JdbcTarget<E> implements Target<E> {
     /** Why the handlers have last failed, which explains a mark that they have left. */
     private @Nullable Exception handlerFailure;
 
-    /** After a deadlock, the shards evidently share rows, and their batches would deadlock again and again. */
+    private Feed.@Nullable Item<E> refused;
+
+    /** After a deadlock or serialization failure, the batches of the shards would conflict again and again. */
     private boolean takesTurns;
 
     private boolean partial;
@@ -131,6 +141,7 @@ final class JdbcTarget<E> implements Target<E> {
 
     @Override
     public void write(String from, String to, boolean resets, List<Feed.Item<E>> items) throws Exception {
+        refused = null;
         Handler<Integer> reset = resets ? handlers.reset() : null;
         ShardLayout layout = from.isEmpty() ? Target.layoutOf(to) : null;
         if (layout != null) {
@@ -165,12 +176,27 @@ final class JdbcTarget<E> implements Target<E> {
             reset.handle(connection, shard);
         }
         for (Feed.Item<E> item : items) {
+            refused = item;
             if (item instanceof Feed.Event<E> event) {
                 handlers.event().handle(connection, event);
             } else if (item instanceof Feed.State<E> state) {
                 handlers.state().handle(connection, state);
             }
         }
+        refused = null;
+    }
+
+    @Override
+    public Feed.@Nullable Item<E> refusedItem() {
+        return refused;
+    }
+
+    @Override
+    public boolean isTransient(Throwable failure) {
+        return TRANSIENT.stream().anyMatch(state -> hasState(failure, state))
+                || causes(failure)
+                        .anyMatch(cause ->
+                                cause instanceof SQLTransientException || cause instanceof SQLRecoverableException);
     }
 
     private SQLException unexpected(@Nullable String stored, String from) {
@@ -205,6 +231,21 @@ final class JdbcTarget<E> implements Target<E> {
     }
 
     private void transact(int timeoutMillis, Work work) throws Exception {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                transactOnce(timeoutMillis, work);
+                return;
+            } catch (Exception failure) {
+                if (!hasState(failure, ROLLED_BACK) || attempt == ATTEMPTS_MAX) {
+                    throw failure;
+                }
+                takesTurns = true;
+                refused = null;
+            }
+        }
+    }
+
+    private void transactOnce(int timeoutMillis, Work work) throws Exception {
         boolean[] postgres = {false};
         try {
             inTransaction(timeoutMillis, connection -> {
@@ -215,7 +256,6 @@ final class JdbcTarget<E> implements Target<E> {
                 work.on(connection);
             });
         } catch (Exception failure) {
-            takesTurns |= hasState(failure, ROLLED_BACK);
             throw postgres[0] && isTimeout(failure) ? afterEndingStalledSessions(failure) : failure;
         }
     }

@@ -4,13 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -23,6 +26,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.jspecify.annotations.Nullable;
@@ -70,11 +74,6 @@ final class KafkaOffsets {
 
     /** Returns the last committed position, which may be empty. It is final only if its writer is fenced. */
     static Stored read(Admin admin, Map<String, Object> producerSettings, String id) throws Exception {
-        try {
-            requireTopic(admin);
-        } catch (ExecutionException failure) {
-            throw new KafkaException("The topic " + TOPIC + " cannot be described or created.", failure);
-        }
         // A consumer's end would be the start of any other shard's open transaction.
         long end = admin.listOffsets(Map.of(PARTITION, OffsetSpec.latest()))
                 .partitionResult(PARTITION)
@@ -122,7 +121,36 @@ final class KafkaOffsets {
         return last;
     }
 
-    private static void requireTopic(Admin admin) throws ExecutionException, InterruptedException {
+    /** Creates the topic if it is missing. {@code target} is the projection's own topic. */
+    static void requireTopic(Admin admin, String target) throws InterruptedException {
+        try {
+            checkOrCreate(admin, target);
+        } catch (ExecutionException failure) {
+            throw new KafkaException("The topic " + TOPIC + " cannot be described or created.", failure);
+        }
+    }
+
+    /** Counts the brokers that are down too. Before Kafka 4.0, only the replicas of a topic reveal them. */
+    private static int brokers(Admin admin, String target) throws ExecutionException, InterruptedException {
+        try {
+            return admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
+                    .nodes()
+                    .get()
+                    .size();
+        } catch (ExecutionException failure) {
+            if (!(failure.getCause() instanceof UnsupportedVersionException)) {
+                throw failure;
+            }
+        }
+        Set<Integer> ids = new HashSet<>();
+        admin.describeCluster().nodes().get().forEach(node -> ids.add(node.id()));
+        admin.describeTopics(List.of(target)).allTopicNames().get().values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .forEach(partition -> partition.replicas().forEach(node -> ids.add(node.id())));
+        return ids.size();
+    }
+
+    private static void checkOrCreate(Admin admin, String target) throws ExecutionException, InterruptedException {
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, TOPIC);
         try {
             String policy = Objects.requireNonNull(
@@ -137,7 +165,7 @@ final class KafkaOffsets {
             if (!(failure.getCause() instanceof UnknownTopicOrPartitionException)) {
                 throw failure;
             }
-            int brokers = admin.describeCluster().nodes().get().size();
+            int brokers = brokers(admin, target);
             admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) Math.min(REPLICAS, brokers))
                             .configs(Map.of(
                                     TopicConfig.CLEANUP_POLICY_CONFIG,

@@ -14,14 +14,19 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +37,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class KafkaTarget<E> implements Target<E> {
     /** Readers wait for the open transaction of a node that has died, until it is fenced or times out. */
-    private static final Map<String, Object> DEFAULTS = Map.of(
-            ProducerConfig.TRANSACTION_TIMEOUT_CONFIG,
-            20_000,
-            ProducerConfig.MAX_BLOCK_MS_CONFIG,
-            10_000,
-            ProducerConfig.BUFFER_MEMORY_CONFIG,
-            2 << 20);
+    private static final Map<String, Object> DEFAULTS =
+            Map.of(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, 20_000, ProducerConfig.MAX_BLOCK_MS_CONFIG, 10_000);
+
+    /** Each shard has a producer, so Kafka's default of 32 MiB would be too much. */
+    private static final long BUFFER_BYTES = 2 << 20;
+
+    private static final int FRAMING_BYTES = 1_024;
 
     private final Map<String, Object> settings;
     private final KafkaTopic topic;
@@ -85,6 +90,12 @@ final class KafkaTarget<E> implements Target<E> {
     private static Map<String, Object> complete(Map<String, Object> settings, String id) {
         Map<String, Object> all = new HashMap<>(DEFAULTS);
         all.putAll(settings);
+        // The buffer limits a record too.
+        String limit = ProducerConfig.MAX_REQUEST_SIZE_CONFIG;
+        Object requestBytes = ConfigDef.parseType(limit, settings.get(limit), ConfigDef.Type.INT);
+        all.putIfAbsent(
+                ProducerConfig.BUFFER_MEMORY_CONFIG,
+                Math.max(BUFFER_BYTES, requestBytes instanceof Integer bytes ? bytes : 0));
         Map.of(
                         ProducerConfig.TRANSACTIONAL_ID_CONFIG,
                         id,
@@ -131,6 +142,7 @@ final class KafkaTarget<E> implements Target<E> {
                             + " transaction.state.log.replication.factor requires.",
                     timeout);
         }
+        KafkaOffsets.requireTopic(admin, topic.name);
         KafkaOffsets.Stored stored = KafkaOffsets.read(admin, settings, id);
         hasWritten |= !stored.position().isEmpty();
         if (stored.topic() == null && !stored.position().isEmpty()) {
@@ -238,11 +250,33 @@ final class KafkaTarget<E> implements Target<E> {
             }
             if (failure instanceof RecordTooLargeException || failure.getCause() instanceof RecordTooLargeException) {
                 throw new KafkaException(
-                        "Raise max.message.bytes of the topic " + topic.name + ", or the producer's max.request.size.",
+                        "Raise max.message.bytes of the topic " + topic.name
+                                + ", and the producer's max.request.size and buffer.memory, to at least "
+                                + bytesFor(records) + ".",
                         Objects.requireNonNullElse(failure.getCause(), failure));
             }
             throw failure;
         }
+    }
+
+    /** A limit that admits each of the records, in whole MiB. */
+    private static long bytesFor(List<ProducerRecord<byte[], byte[]>> records) {
+        long largest = 0;
+        for (ProducerRecord<byte[], byte[]> record : records) {
+            long bytes = (long) record.key().length + record.value().length;
+            for (Header header : record.headers()) {
+                bytes += header.key().length() + header.value().length;
+            }
+            largest = Math.max(largest, bytes);
+        }
+        return (((largest + FRAMING_BYTES) >> 20) + 1) << 20;
+    }
+
+    @Override
+    public boolean isTransient(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(8)
+                .anyMatch(cause -> cause instanceof RetriableException || cause instanceof ProducerFencedException);
     }
 
     private static void commit(KafkaProducer<byte[], byte[]> open, List<ProducerRecord<byte[], byte[]>> records)

@@ -13,6 +13,8 @@ import java.util.List;
  */
 final class PostgresLocks {
     private static final String STALLED = "'20s'";
+    private static final String TIMEOUTS =
+            "SET LOCAL idle_in_transaction_session_timeout = " + STALLED + "; SET LOCAL lock_timeout = '30s'; ";
 
     private final int service;
     private final int projection;
@@ -24,10 +26,35 @@ final class PostgresLocks {
 
     /** Begins a transaction, which waits for those of all other shards if it is exclusive. */
     void acquire(Connection connection, boolean exclusive) throws SQLException {
+        String key = "(" + service + ", " + projection + ")";
         try (Statement statement = connection.createStatement()) {
-            statement.execute("SET LOCAL idle_in_transaction_session_timeout = " + STALLED
-                    + "; SET LOCAL lock_timeout = '30s'; SELECT pg_advisory_xact_lock"
-                    + (exclusive ? "(" : "_shared(") + service + ", " + projection + ")");
+            if (exclusive && connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
+                acquireBeforeSnapshot(statement, key);
+            } else {
+                statement.execute(TIMEOUTS + "SELECT pg_advisory_xact_lock" + (exclusive ? "" : "_shared") + key);
+            }
+        }
+    }
+
+    /**
+     * Above READ COMMITTED, the statement that waits for the lock fixes the snapshot, so the transaction would conflict
+     * with all that it has waited for. The session therefore waits, and passes the lock to a new transaction. That is
+     * one request, so that neither a pooler nor a stalled node comes between the two.
+     */
+    private static void acquireBeforeSnapshot(Statement statement, String key) throws SQLException {
+        String unlock = "SELECT pg_advisory_unlock" + key;
+        try {
+            statement.execute(TIMEOUTS + "SELECT pg_advisory_lock" + key + "; COMMIT AND CHAIN; " + TIMEOUTS
+                    + "SELECT pg_advisory_xact_lock" + key + "; " + unlock);
+        } catch (SQLException failure) {
+            // The session's lock would outlive the transaction.
+            try {
+                statement.getConnection().rollback();
+                statement.execute(unlock);
+            } catch (SQLException lost) {
+                failure.addSuppressed(lost);
+            }
+            throw failure;
         }
     }
 

@@ -20,7 +20,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -115,6 +119,64 @@ final class JdbcTargetIT {
         return IntStream.rangeClosed(1, count)
                 .<Feed.Item<Integer>>mapToObj(n -> new Feed.Event<>(0, "", "", Instant.EPOCH, n))
                 .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"serializable", "repeatable%5C%20read"})
+    void writersOfOneRowNeitherFailNorLoseAnUpdateAtAStricterIsolation(String level) throws Exception {
+        sql("INSERT INTO copied VALUES (0)");
+        String strict = url + "&options=-c%20default_transaction_isolation=" + level;
+        DataSource database = (DataSource) Proxy.newProxyInstance(
+                JdbcTargetIT.class.getClassLoader(),
+                new Class<?>[] {DataSource.class},
+                (proxy, method, given) -> DriverManager.getConnection(strict));
+        var handlers = new JdbcTarget.Handlers<Integer>(
+                (connection, event) -> run(
+                        connection,
+                        "UPDATE copied SET n = 1 + "
+                                + run(connection, "SELECT n FROM copied").get(0)),
+                (connection, state) -> {},
+                null);
+        List<Callable<Object>> writers = new ArrayList<>();
+        for (int shard = 0; shard < 6; shard++) {
+            Target<Integer> target = new JdbcTarget<>(database, "orders", "strict", shard, handlers);
+            target.open();
+            writers.add(() -> {
+                for (int done = 0; done < 8; done++) {
+                    target.write("x".repeat(done), "x".repeat(done + 1), false, events(1));
+                }
+                return target;
+            });
+        }
+
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<Object> each : threads.invokeAll(writers)) {
+                each.get();
+            }
+        } finally {
+            threads.shutdown();
+        }
+
+        assertThat(copied()).containsExactly(48);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"40001", "40P01", "08006", "53300", "57P01", "23505"})
+    void onlyAnErrorOfTheDataIsBlamedOnAnEvent(String state) throws Exception {
+        List<Feed.Item<Integer>> events = events(3);
+        Target<Integer> target = open(
+                (connection, n) -> {
+                    if (n == 2) {
+                        throw new SQLException("It fails.", state);
+                    }
+                },
+                null);
+
+        Throwable failure = catchThrowable(() -> target.write("", "1", false, events));
+
+        assertThat(target.isTransient(failure)).isEqualTo(!state.equals("23505"));
+        assertThat(target.refusedItem()).isEqualTo(events.get(1));
     }
 
     @Test

@@ -150,7 +150,7 @@ final class KafkaTargetIT {
         Target<OrderEvent> target = target("small", create("small", Map.of("max.message.bytes", "150")));
 
         assertThatThrownBy(() -> target.write(open(target), "1", true, order(1)))
-                .hasMessageContaining("max.message.bytes of the topic small")
+                .hasMessageContainingAll("max.message.bytes of the topic small", "max.request.size", "buffer.memory")
                 .hasRootCauseInstanceOf(RecordTooLargeException.class);
     }
 
