@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.BackupInfo;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.core.apply.LevelRules;
 import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
@@ -12,6 +13,7 @@ import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.RowCounters;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
@@ -400,7 +402,12 @@ final class BackupBuilder implements Item.Sink, Closeable {
     }
 
     private void finish(NewShard shard) {
-        shard.counters = shard.managed.finish();
+        Partitions rule = Partitions.of(application.machine);
+        boolean refuses = application.machine.options().refusesKeys();
+        // The first leader may lower the limit of keys before any command has told the replicas its rule.
+        shard.counters = rule.isDeclared() && new LevelRules(shard.start.featureLevel(), false).sharesKeys()
+                ? shard.managed.finish(new RowCounters.OfPartitions(true, rule.separator(), refuses, 0, 0))
+                : shard.managed.finish();
         if (shard.cells != null && source != null && shard.start.featureLevel() >= Item.Shard.LEVEL_DESCRIBED) {
             StoredSchema schema =
                     source.with(application.schema(shard.start.version()).relations(), dropped);

@@ -217,7 +217,8 @@ final class Leader {
         if (!KeyedCommand.isKeyed(command)) {
             return levelOf(command) <= active;
         }
-        if (KeyedCommand.hasSpellings(command) && active < FeatureLevel.CHECKED_REPLAY) {
+        if (KeyedCommand.hasAccount(command)
+                || (KeyedCommand.hasSpellings(command) && active < FeatureLevel.CHECKED_REPLAY)) {
             return false;
         }
         return active >= FeatureLevel.LATEST

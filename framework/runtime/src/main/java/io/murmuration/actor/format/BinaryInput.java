@@ -212,7 +212,7 @@ public final class BinaryInput {
         }
     }
 
-    private long remaining() {
+    long remaining() {
         return buffer.remaining() + bytesAfterBlock;
     }
 

@@ -76,6 +76,13 @@ final class ManagedStateFormat {
         out.number(keys.count());
         out.number(keys.repliesFrom());
         out.number(keys.replyBytes());
+        RowCounters.OfPartitions partitions = keys.partitions();
+        if (partitions.active()) {
+            out.octet(partitions.separator());
+            out.flag(partitions.refuses());
+            out.number(partitions.listedUntil());
+            out.number(partitions.gapBytes());
+        }
     }
 
     private static RowCounters counters(BinaryInput in) {
@@ -84,7 +91,21 @@ final class ManagedStateFormat {
                         in.number(), in.list(from -> new RowCounters.TimerList(from.number(), count(from)))),
                 new RowCounters.OfEffects(in.number(), count(in), in.number()),
                 new RowCounters.OfKeys(
-                        in.number(), in.number(), in.number(), in.number(), count(in), in.number(), in.number()));
+                        in.number(),
+                        in.number(),
+                        in.number(),
+                        in.number(),
+                        count(in),
+                        in.number(),
+                        in.number(),
+                        partitions(in)));
+    }
+
+    /** They end the snapshot's body, and only from feature level 8. */
+    private static RowCounters.OfPartitions partitions(BinaryInput in) {
+        return in.remaining() == 0
+                ? RowCounters.OfPartitions.NONE
+                : new RowCounters.OfPartitions(true, (char) in.octet(), in.flag(), in.number(), in.number());
     }
 
     private static int count(BinaryInput in) {

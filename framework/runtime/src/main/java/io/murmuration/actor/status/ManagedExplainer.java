@@ -229,6 +229,11 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                 : "They are dropped after " + time(view.keyRetentionMillis()) + " instead of " + promised
                         + ", and a later retry is applied again. With refusingKeysWhenFull(), new keys would be"
                         + " refused instead.";
+        if (!limit.partition().isEmpty()) {
+            consequence += " This affects the largest partitions first. The largest is "
+                    + Printable.quoted(
+                            limit.partition().substring(0, limit.partition().length() - 1)) + ".";
+        }
         String remedy = limit.followsDisk()
                 ? "Set murmuration.entities.storage = disk on all members, and let them activate feature level "
                         + FeatureLevel.CHECKED_REPLAY

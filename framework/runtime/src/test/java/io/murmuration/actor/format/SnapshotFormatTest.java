@@ -106,6 +106,21 @@ class SnapshotFormatTest {
         return samples;
     }
 
+    @Test
+    void theCountersOfPartitionsAreReadBack() {
+        RowCounters counters = new RowCounters(
+                RowCounters.INITIAL.timers(),
+                RowCounters.INITIAL.effects(),
+                new RowCounters.OfKeys(1, 900, 2, 3, 4, 5, 6, new RowCounters.OfPartitions(true, '/', true, 700, 300)));
+        Snapshot snapshot = with(
+                WireSamples.THREE.withFeatureLevel(FeatureLevel.LATEST),
+                new ManagedState(2, List.of(), List.of(), ManagedState.Retention.INITIAL, List.of(), counters));
+
+        assertThat(SnapshotFormat.fromBlocks(SnapshotFormat.toBlocks(snapshot, MAX))
+                        .managed())
+                .isEqualTo(snapshot.managed());
+    }
+
     private static Snapshot withRows() {
         RowCounters counters = new RowCounters(
                 new RowCounters.OfTimers(

@@ -21,6 +21,7 @@ final class KeyedOutcomes {
     }
 
     void retain(PreparedEntry next, KeyedCommand keyed, Reply reply, @Nullable Change logged) {
+        state.managed().keys.charge(keyed.account());
         // Overload is temporary, so the key stays free for the retry.
         if (reply instanceof Reply.Aborted aborted && aborted.cause() == Reply.Aborted.Cause.BACKLOG_FULL) {
             return;

@@ -116,6 +116,11 @@ public record LevelRules(int level, boolean standalone) {
         return level >= FeatureLevel.BOUNDED_REPLIES;
     }
 
+    /** Whether the leader logs the partition of an idempotency key, so that the largest one pays for a lack of room. */
+    public boolean sharesKeys() {
+        return level >= FeatureLevel.BOUNDED_REPLIES;
+    }
+
     FoldRules ofFolds() {
         return new FoldRules(foldsAt(FeatureLevel.CHECKED_REPLAY), true, foldsAt(FeatureLevel.LOGGED_RESULTS));
     }

@@ -87,10 +87,20 @@ final class StateHash {
                     .number(keys.end())
                     .number(keys.retainedFrom())
                     .number(keys.retainedSinceMillis());
+            RowCounters.OfPartitions partitions = keys.partitions();
+            if (partitions.active()) {
+                digest.number(partitions.separator())
+                        .number(partitions.refuses() ? 1 : 0)
+                        .number(partitions.listedUntil())
+                        .number(partitions.gapBytes());
+            }
         }
     }
 
     private void row(Row row, Codec codec, BooleanSupplier cancelled) {
+        if (RowFormat.listsKeysByPartition(row)) {
+            return;
+        }
         digest.bytes(row.key());
         Record content = RowFormat.contentOf(row);
         if (content != null) {

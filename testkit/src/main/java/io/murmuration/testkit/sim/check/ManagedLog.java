@@ -27,6 +27,7 @@ import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Maintenance;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.SchemaChange;
@@ -269,6 +270,7 @@ final class ManagedLog {
                 () -> entry.id() + " drops a key early, although the machine refuses new keys instead.");
         // A shorter retention time applies from the next entry on.
         model.expireKeys(0);
+        model.evictKeys();
         if (fold != null) {
             upgrade.requireDone(entry, fold.command());
             perform(fold);
@@ -339,9 +341,12 @@ final class ManagedLog {
                 .findFirst()
                 .orElse(null);
         if (used == null) {
+            model.charge(keyed.account());
             if (fold != null || (aborted != null && aborted.cause() == Cause.FOLD_THREW)) {
                 for (String key : keyed.spellings().subList(0, keyed.spellings().size() == 3 ? 2 : 1)) {
-                    model.use(new ManagedModel.Key(key, keyed.fingerprint(), entry.index(), time.elapsedMillis()));
+                    model.use(
+                            new ManagedModel.Key(key, keyed.fingerprint(), entry.index(), time.elapsedMillis()),
+                            partitionOf(keyed, fold));
                 }
             }
             return false;
@@ -351,6 +356,16 @@ final class ManagedLog {
                 Invariant.KEY_ONCE,
                 () -> "The command at " + entry.id() + " was run, although " + used + " is retained.");
         return !SimCodec.isSameCommand(used.fingerprint(), keyed.fingerprint());
+    }
+
+    /** The partition of a fold is taken from its command, so that a leader which logs another one is caught. */
+    private String partitionOf(KeyedCommand keyed, @Nullable Fold fold) {
+        String partition =
+                fold == null ? null : Partitions.ofRequest(group.releases().get(0), fold.command());
+        if (partition != null) {
+            return partition + Partitions.of(group.releases().get(0)).separator();
+        }
+        return keyed.account() == null ? "" : keyed.account().entity();
     }
 
     /** The timer that a tick or a resumption must fire, or null. */

@@ -2,10 +2,13 @@ package io.murmuration.testkit.sim.check;
 
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.request.KeyedCommand;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,17 @@ final class ManagedModel {
 
     private final Map<String, ArrayDeque<Effect>> effects = new LinkedHashMap<>();
     private final Map<String, Key> keys = new LinkedHashMap<>();
+
+    /** The partition of each key, with its separator. */
+    private final Map<String, String> partitions = new HashMap<>();
+
+    /** The last one that a leader has logged. */
+    private KeyedCommand.@Nullable Account account;
+
+    /** The keys that are gone but still stored, and those whose partition the replicas have yet to look up. */
+    private int undeleted;
+
+    private int unlisted;
     private long timersHash;
     private long effectsHash;
     private long keysHash;
@@ -180,15 +194,28 @@ final class ManagedModel {
         return keys.get(key);
     }
 
-    void use(Key key) {
+    void charge(KeyedCommand.@Nullable Account logged) {
+        if (logged != null) {
+            unlisted = account == null ? keys.size() + undeleted : unlisted;
+            account = logged;
+        }
+    }
+
+    void use(Key key, String partition) {
+        partitions.put(key.key(), partition);
+        unlisted += unlisted > 0 ? 1 : 0;
+        use(key);
+    }
+
+    private void use(Key key) {
         keys.put(key.key(), key);
         keysHash += hash(key);
         keyBytes += KEY_BYTES + key.key().length();
     }
 
-    /** Whether the keys fit into their half of the retention's bytes. */
+    /** Whether the keys fit into their half of the retention's bytes, and any reserve for small partitions. */
     boolean keysFit() {
-        return keyBytes <= retention.bytes() / 2;
+        return keyBytes <= retention.bytes() / 2 + (account != null && account.refuses() ? retention.bytes() / 4 : 0);
     }
 
     /** The same with more keys, and under a limit that may not have been logged yet. */
@@ -198,16 +225,55 @@ final class ManagedModel {
         return keyBytes + addedBytes <= Math.min(bytesMax, retention.bytes()) / 2;
     }
 
-    /** Drops the keys that are too old, and the oldest ones beyond half of the retention's bytes. */
+    /** Drops the keys that are too old, and without partitions the oldest ones beyond half of the retention's bytes. */
     void expireKeys(long elapsedMillis) {
         while (!keys.isEmpty()) {
             Key oldest = keys.values().iterator().next();
-            if (elapsedMillis - oldest.elapsedMillis() <= retention.millis() && keyBytes <= retention.bytes() / 2) {
+            if (elapsedMillis - oldest.elapsedMillis() <= retention.millis() && (account != null || keysFit())) {
                 return;
             }
-            keys.remove(oldest.key());
-            keysHash -= hash(oldest);
-            keyBytes -= KEY_BYTES + oldest.key().length();
+            drop(oldest);
+            undeleted++;
         }
+    }
+
+    /**
+     * Does what one entry may: it deletes eight keys, first those that are gone, then those of the largest partition.
+     */
+    void evictKeys() {
+        unlisted = Math.max(0, unlisted - 32);
+        for (int left = 8; left > 0; left--) {
+            if (undeleted > 0) {
+                undeleted--;
+            } else if (account != null && unlisted == 0 && !keysFit()) {
+                drop(oldestOfLargestPartition());
+            }
+        }
+    }
+
+    /** Only the five leading bits of a size count. */
+    private Key oldestOfLargestPartition() {
+        Map<String, Long> sizes = new HashMap<>();
+        keys.keySet().forEach(key -> sizes.merge(partitionOf(key), (long) KEY_BYTES + key.length(), Long::sum));
+        sizes.replaceAll((partition, bytes) -> {
+            int ignored = Long.SIZE - Long.numberOfLeadingZeros(bytes) - 5;
+            return bytes >> ignored << ignored;
+        });
+        Long most = Collections.max(sizes.values());
+        return keys.values().stream()
+                .filter(key -> most.equals(sizes.get(partitionOf(key.key()))))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private String partitionOf(String key) {
+        return partitions.getOrDefault(key, "");
+    }
+
+    private void drop(Key key) {
+        keys.remove(key.key());
+        partitions.remove(key.key());
+        keysHash -= hash(key);
+        keyBytes -= KEY_BYTES + key.key().length();
     }
 }

@@ -22,7 +22,11 @@ public final class OmittedCommand {
                 SourcedCommand.sourceOf(logged),
                 keyed == null
                         ? checksumOf(asked)
-                        : new KeyedCommand(keyed.spellings(), keyed.fingerprint(), checksumOf(keyed.command()))
+                        : new KeyedCommand(
+                                        keyed.spellings(),
+                                        keyed.fingerprint(),
+                                        checksumOf(keyed.command()),
+                                        keyed.account())
                                 .wrapped());
     }
 

@@ -50,5 +50,31 @@ public record RowCounters(OfTimers timers, OfEffects effects, OfKeys keys) {
             long retainedSinceMillis,
             int count,
             long repliesFrom,
-            long replyBytes) {}
+            long replyBytes,
+            OfPartitions partitions) {
+        /** Keys that have no partitions. */
+        public OfKeys(
+                long first,
+                long end,
+                long retainedFrom,
+                long retainedSinceMillis,
+                int count,
+                long repliesFrom,
+                long replyBytes) {
+            this(first, end, retainedFrom, retainedSinceMillis, count, repliesFrom, replyBytes, OfPartitions.NONE);
+        }
+    }
+
+    /**
+     * How partitions share the room for idempotency keys.
+     *
+     * @param active whether the largest partition pays. It stays so if the machine gives up its partitions
+     * @param separator that of the rule which the leader has logged last, or 0
+     * @param refuses whether that leader refuses keys, so that small partitions may use a reserve
+     * @param listedUntil keys from this position on are not listed by partition yet
+     * @param gapBytes the counted size of the keys after the oldest that have been evicted
+     */
+    public record OfPartitions(boolean active, char separator, boolean refuses, long listedUntil, long gapBytes) {
+        public static final OfPartitions NONE = new OfPartitions(false, '\0', false, 0, 0);
+    }
 }

@@ -146,6 +146,10 @@ final class Admission {
         if (keys.hasRoom(bytes, bytesMax) || keys.hasRoom(bytes - keys.expiredBytes(), bytesMax)) {
             return null;
         }
+        if (keyed.account() != null) {
+            return KeyAccounts.checkReserve(
+                    keys, keyed.account(), bytes, bytesMax, next.time().elapsedMillis());
+        }
         String why = String.format(
                 Locale.ROOT,
                 "The command was not applied, because the group retains %,d idempotency keys and has no"

@@ -300,7 +300,7 @@ final class DryRuns {
             if (TimerHold.isParking(queued.payload())) {
                 replaced.put(entry.index(), entry.payload());
             }
-            Payload evaluated = speculative.takeEvaluated(entry.payload());
+            Payload evaluated = speculative.takeEvaluated();
             if (evaluated != null) {
                 replaced.put(entry.index(), evaluated);
                 resultBytes += evaluated.size();

@@ -326,7 +326,9 @@ public final class LeaderTasks {
             return;
         }
         ManagedState.Retention wanted = pressure.limit(retention.wanted(), now);
-        if (options.refusesKeys() && !dryRuns.latest().managed().keys.hasRoom(0, wanted.bytes())) {
+        if (options.refusesKeys()
+                && wanted.bytes() < logged.bytes()
+                && !dryRuns.latest().managed().keys.hasRoom(0, wanted.bytes())) {
             wanted = new ManagedState.Retention(wanted.millis(), logged.bytes());
         }
         requestedRetention = wanted.equals(logged) ? null : wanted;

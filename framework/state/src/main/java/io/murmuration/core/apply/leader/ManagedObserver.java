@@ -117,6 +117,8 @@ final class ManagedObserver {
         ManagedState.Effect effect = tables.effects.oldest();
         ManagedState.Key key = tables.keys.oldest();
         long keyMillis = key == null ? 0 : state.time().elapsedMillis() - key.elapsedMillis();
+        IdempotencyKeys.Share largest = tables.keys.largestShare();
+        ManagedView.KeyLimit keyLimit = keyLimit(keyMillis, wantedKeyBytes, largest);
         oldest = effect;
         oldestQueue = effect == null ? "" : ManagedState.nameOf(effect.key());
         long termMillis = term == 0 ? 0 : Math.max(0, millis - termSince);
@@ -134,7 +136,9 @@ final class ManagedObserver {
                 delivering,
                 tables.keys.count(),
                 tables.keys.bytes(),
-                Math.min(keyMillis, tables.keys.retention().millis()),
+                Math.min(
+                        keyLimit.shortened() ? ageOf(largest, keyMillis) : keyMillis,
+                        tables.keys.retention().millis()),
                 state.counts().exceptions(),
                 !options.effects().isEmpty(),
                 options.rejectsOnException(),
@@ -151,19 +155,26 @@ final class ManagedObserver {
                         countUnreadable(),
                         tables.timers.awaitingQueues(),
                         state.counts().dropped()),
-                keyLimit(keyMillis, wantedKeyBytes),
+                keyLimit,
                 held);
     }
 
+    /** The keys of the largest partition last the shortest time. */
+    private long ageOf(IdempotencyKeys.@Nullable Share largest, long otherwise) {
+        ManagedState.Key key = largest == null ? null : largest.oldest();
+        return key == null ? otherwise : state.time().elapsedMillis() - key.elapsedMillis();
+    }
+
     /** The room of a key that has expired is free, even if its rows are not deleted yet. */
-    private ManagedView.KeyLimit keyLimit(long oldestMillis, long wantedBytes) {
+    private ManagedView.KeyLimit keyLimit(
+            long oldestMillis, long wantedBytes, IdempotencyKeys.@Nullable Share largest) {
         IdempotencyKeys keys = state.managed().keys;
         long bytesMax = options.refusesKeys() ? wantedBytes : Long.MAX_VALUE;
         boolean reached = oldestMillis <= keys.retention().millis()
                 && !keys.hasRoom(IdempotencyKeys.KEY_OVERHEAD + Keys.LENGTH_MAX, bytesMax);
         long elapsed = state.time().elapsedMillis();
         if (reached && !options.refusesKeys()) {
-            droppedBeforeMillis = elapsed - oldestMillis;
+            droppedBeforeMillis = elapsed - ageOf(largest, oldestMillis);
         }
         return new ManagedView.KeyLimit(
                 keys.retention(),
@@ -171,6 +182,7 @@ final class ManagedObserver {
                 options.refusesKeys(),
                 options.entities() && !options.limitsKeyBytes(),
                 KeyPressure.hasLowered(options, keys),
-                droppedBeforeMillis >= elapsed - keys.retention().millis());
+                droppedBeforeMillis >= elapsed - keys.retention().millis(),
+                reached && largest != null ? largest.name() : "");
     }
 }

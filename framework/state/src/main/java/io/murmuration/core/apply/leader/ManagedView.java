@@ -78,6 +78,7 @@ public record ManagedView(
      * @param followsDisk whether disk space on all members raises the limit
      * @param lowered whether the leader has lowered it for lack of memory
      * @param shortened whether keys that were dropped early would still be retained, as far as this replica has seen
+     * @param partition the partition with the most keys and its separator, if the limit is reached; or else empty
      */
     public record KeyLimit(
             ManagedState.Retention retention,
@@ -85,7 +86,19 @@ public record ManagedView(
             boolean refuses,
             boolean followsDisk,
             boolean lowered,
-            boolean shortened) {
+            boolean shortened,
+            String partition) {
+        /** The limit of a machine without partitions. */
+        public KeyLimit(
+                ManagedState.Retention retention,
+                boolean reached,
+                boolean refuses,
+                boolean followsDisk,
+                boolean lowered,
+                boolean shortened) {
+            this(retention, reached, refuses, followsDisk, lowered, shortened, "");
+        }
+
         /** The limit of a Machine that has applied nothing. */
         public static final KeyLimit NONE =
                 new KeyLimit(ManagedState.Retention.INITIAL, false, false, false, false, false);

@@ -44,7 +44,8 @@ final class SpeculativeState {
     private final Upgrades upgrades;
     private final UnfinishedFolds unfinished;
     private final LeaderPort port;
-    private byte @Nullable [] result;
+    private final KeyAccounts accounts;
+    private @Nullable Payload result;
 
     /**
      * The warning that the current fold's rejection has discarded rows. It is logged only if no sender gets an answer.
@@ -80,6 +81,7 @@ final class SpeculativeState {
         this.admission = new Admission(copy, sent, unavailable, growth, disk, upgrades, unfinished);
         this.unfinished = unfinished;
         this.port = port;
+        this.accounts = new KeyAccounts(copy);
     }
 
     /**
@@ -90,7 +92,7 @@ final class SpeculativeState {
     @Nullable
     Decision advance(Entry entry, long keyBytesMax, ReleaseGuard releases) {
         evictReplies();
-        PreparedEntry next = PreparedEntry.of(entry, state);
+        PreparedEntry next = accounts.charged(PreparedEntry.of(entry, state));
         Admission.Conditions conditions = new Admission.Conditions(keyBytesMax, releases);
         Refusal refusal;
         try {
@@ -112,7 +114,9 @@ final class SpeculativeState {
         RefusalOutcome outcome = admission.outcomeOf(next, refusal);
         // A Gateway resends a command that gets no answer.
         boolean unanswered = outcome == RefusalOutcome.OVERLOADED && unfinished.mayEndSoon(next, state);
-        Payload payload = unanswered ? new Payload.NoOp() : refusal.payloadFor(entry.payload(), outcome);
+        Payload payload = unanswered
+                ? new Payload.NoOp()
+                : refusal.payloadFor(next.entry().payload(), outcome);
         if (outcome != RefusalOutcome.STOPS) {
             apply(PreparedEntry.of(new Entry(entry.id(), entry.timeMillis(), payload), state), null);
         }
@@ -121,10 +125,10 @@ final class SpeculativeState {
 
     /** Returns what to log for the payload that was just admitted, or null to log it as it is. */
     @Nullable
-    Payload takeEvaluated(Payload admitted) {
-        byte[] bytes = result;
+    Payload takeEvaluated() {
+        Payload evaluated = result;
         result = null;
-        return bytes == null ? null : new Payload.Evaluated(admitted, bytes);
+        return evaluated;
     }
 
     /** Returns this release's description or an upgrade, if that must be logged before an entry. */
@@ -237,7 +241,7 @@ final class SpeculativeState {
                             + change.fold().command().getClass().getName() + " index=" + next.index(),
                     change.replyLoss());
         }
-        result = written.bytes();
+        result = new Payload.Evaluated(next.entry().payload(), written.bytes());
         return written.change();
     }
 

@@ -92,6 +92,11 @@ final class OldestKeys {
         }
     }
 
+    void clear() {
+        ahead.clear();
+        heapBytes = 0;
+    }
+
     private int indexOf(long position) {
         for (int index = 0; index < ahead.size(); index++) {
             if (ahead.get(index).position() == position) {

@@ -64,6 +64,11 @@ public final class RowFormat {
         return !RowKind.EFFECT_QUEUE.includes(row);
     }
 
+    /** Such rows depend on the sizes of replies, which can differ between replicas. */
+    public static boolean listsKeysByPartition(Row row) {
+        return KeyPartitions.includes(row);
+    }
+
     static byte[] ofTimer(Timer timer) {
         RowOutput out = new RowOutput().text(timer.key()).encoded(timer.command());
         if (timer.hold() instanceof Parked parked) {

@@ -100,8 +100,13 @@ public final class RowLoader {
         replyBytes += IdempotencyKeys.sizeOf(key.reply());
     }
 
-    /** Adds the last rows. */
+    /** Adds the last rows of a group without partitions. */
     public RowCounters finish() {
+        return finish(RowCounters.OfPartitions.NONE);
+    }
+
+    /** Adds the last rows. The group lists its keys by partition once it runs. */
+    public RowCounters finish(RowCounters.OfPartitions partitions) {
         endQueue();
         return new RowCounters(
                 new RowCounters.OfTimers(
@@ -110,6 +115,6 @@ public final class RowLoader {
                                 .mapToObj(list -> new RowCounters.TimerList(list, timers[list]))
                                 .toList()),
                 new RowCounters.OfEffects(effects, effects, effectBytes),
-                new RowCounters.OfKeys(0, keyBytes, 0, 0, keys, 0, replyBytes));
+                new RowCounters.OfKeys(0, keyBytes, 0, 0, keys, 0, replyBytes, partitions));
     }
 }

@@ -3,6 +3,7 @@ package io.murmuration.core.apply.tables;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.ManagedState.Retention;
+import io.murmuration.core.model.request.KeyedCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,31 @@ public interface IdempotencyKeys {
 
     /** Adds a key that is not retained. */
     void add(ManagedState.Key key);
+
+    /** Takes over the leader's rule and the partition of the entry's keys, or null if it has logged none. */
+    default void charge(KeyedCommand.@Nullable Account account) {}
+
+    /** What the keys of an account's partition count. */
+    default Share shareOf(KeyedCommand.Account account) {
+        return new Share("", keyBytes(), oldest());
+    }
+
+    /** The partition whose keys are the next to be dropped early; null if no partitions are known. */
+    default @Nullable Share largestShare() {
+        return null;
+    }
+
+    /**
+     * The keys of one partition.
+     *
+     * @param name the partition with its separator; empty for the keys that have none
+     */
+    record Share(String name, long keyBytes, ManagedState.@Nullable Key oldest) {}
+
+    /** The part of a limit that keys may use if small partitions have a reserve. Replay depends on it. */
+    static long withReserve(long limitBytes) {
+        return limitBytes / 2 + limitBytes / 4;
+    }
 
     void retain(Retention next);
 

@@ -19,10 +19,12 @@ import io.murmuration.core.model.ManagedState.Parked;
 import io.murmuration.core.model.ManagedState.Retention;
 import io.murmuration.core.model.ManagedState.SetAside;
 import io.murmuration.core.model.ManagedState.Timer;
+import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCounters;
 import io.murmuration.machine.MachineOptions;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -233,6 +235,48 @@ class ManagedRowsTest {
         }
         assertThat(keys.copy()).isEqualTo(heap.copy()).hasSize(100);
         assertThat(IdempotencyKeys.sizeOf(keys.get("k0").reply())).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 40, 2_000})
+    void theLargestPartitionLosesItsOldestKeyAndNothingIsLeftBehind(int partitions) {
+        Random random = new Random(partitions);
+        RowKeys keys = new RowKeys(rows, new Retention(400, 24_000), RowCounters.INITIAL.keys());
+        Map<String, String> partitionOf = new HashMap<>();
+        long now = 0;
+        for (int step = 0; step < 1_500; step++) {
+            now += random.nextInt(300) == 0 ? random.nextInt(600) : 1;
+            rows.begin(step);
+            keys.at(now);
+            String name = "k" + random.nextInt(500);
+            if (keys.get(name) == null) {
+                partitionOf.put(name, random.nextInt(1 + random.nextInt(partitions)) + "/");
+                keys.charge(new KeyedCommand.Account('/', false, partitionOf.get(name)));
+                keys.add(new ManagedState.Key(name, -step, step, now, new Reply.Replied(value(step)), step));
+            }
+            List<String> expected = new ArrayList<>(
+                    keys.copy().stream().map(ManagedState.Key::key).toList());
+            while (expected.stream().mapToInt(IdempotencyKeys::sizeOf).sum() > 12_000) {
+                Map<String, Integer> sizes = new HashMap<>();
+                expected.forEach(key -> sizes.merge(partitionOf.get(key), IdempotencyKeys.sizeOf(key), Integer::sum));
+                sizes.replaceAll((partition, bytes) -> bytes - bytes % Integer.highestOneBit(bytes / 16));
+                Integer most = Collections.max(sizes.values());
+                expected.remove(expected.stream()
+                        .filter(key -> most.equals(sizes.get(partitionOf.get(key))))
+                        .findFirst()
+                        .orElseThrow());
+            }
+            keys.deleteDropped();
+            assertThat(keys.copy().stream().map(ManagedState.Key::key).toList()).isEqualTo(expected);
+            assertThat(keys.bytes()).isLessThanOrEqualTo(24_000);
+            keys = step % 97 == 0 ? new RowKeys(rows, keys.retention(), keys.counters()) : keys;
+        }
+        keys.at(Long.MAX_VALUE);
+        for (int left = keys.count(); left > 0; left--) {
+            keys.deleteDropped();
+        }
+        assertOnlyMarkersRemain();
+        assertThat(keys.bytes()).isZero();
     }
 
     @Test

@@ -1,0 +1,152 @@
+package io.murmuration.testkit.sim.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.apply.rows.RowKeys;
+import io.murmuration.core.apply.tables.IdempotencyKeys;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.EntityBuilder;
+import io.murmuration.machine.StateMachine;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** When idempotency keys run out of room, the partition that has most of them pays. */
+final class PartitionKeysTest {
+    private static final int BYTES = 16 << 10;
+
+    /** A negative size makes the fold throw. Any other but 1 gives a rejection with a reason of about that length. */
+    record Pay(String account, int replySize) implements Command<String> {}
+
+    private StateMachine<?> folds = builder('/', BYTES).build();
+    private LoneLeader leader = new LoneLeader(folds, FeatureLevel.LATEST);
+    private int sent;
+
+    private static EntityBuilder<Integer> builder(char separator, int bytes) {
+        return Entities.startingFrom(0, Pay.class, Pay::account)
+                .partitionedAt(separator)
+                .on(
+                        Pay.class,
+                        (count, pay, meta) -> pay.replySize() != 1
+                                ? Applied.rejected(count, "No" + ".".repeat(pay.replySize()))
+                                : Applied.of(count + 1, "paid"))
+                .rejectingOnException()
+                .retainingKeys(Duration.ofHours(1), bytes);
+    }
+
+    private void deploy(EntityBuilder<Integer> release) {
+        folds = release.build();
+        leader.restart(folds);
+    }
+
+    private void flood(int count, String account, int replySize) {
+        for (int n = 0; n < count; n++) {
+            leader.ask("noise" + sent++, new Pay(account, replySize));
+        }
+    }
+
+    private IdempotencyKeys keys() {
+        return leader.machine.appliedState().managed().keys;
+    }
+
+    private void assertRetained(String... names) {
+        assertThat(keys().copy()).map(ManagedState.Key::key).contains(names);
+        assertThat(keys().bytes()).isLessThanOrEqualTo(keys().retention().bytes());
+        assertThat(leader.follower(builder(':', BYTES).build()).managed())
+                .as("a replay under another rule")
+                .isEqualTo(leader.machine.managed());
+    }
+
+    @Test
+    void theOldestKeysOutlastEveryKindOfNoise() {
+        leader.ask("paid", new Pay("quiet/a", 1));
+        leader.ask("rejected", new Pay("quiet/a", 0));
+        leader.ask("failed", new Pay("quiet/a", -1));
+        leader.ask("invalid", new Pay("quiet/" + "a".repeat(300), 1));
+        flood(60, "first/a", 1);
+        flood(60, "second/a", 0);
+        leader.restart(folds);
+        flood(60, "third/a", -1);
+        flood(60, "fourth/" + "a".repeat(300), 1);
+        flood(60, "", 1);
+
+        assertRetained("paid", "rejected", "failed", "invalid", "noise299");
+        assertThat(keys().keyBytes()).isBetween(BYTES / 2 - 200L, BYTES / 2L);
+    }
+
+    @Test
+    void largeRepliesEvictOnlyThoseOfTheirPartition() {
+        leader.ask("paid", new Pay("quiet/a", 20));
+        Reply reply = keys().get("paid").reply();
+        flood(30, "noisy/a", 900);
+
+        assertRetained("paid", "noise0");
+        assertThat(keys().get("paid").reply()).isEqualTo(reply);
+        assertThat(IdempotencyKeys.sizeOf(keys().get("noise0").reply())).isZero();
+    }
+
+    @Test
+    void theLargestPartitionPaysForALowerLimitAndIsNamed() {
+        leader.ask("paid", new Pay("quiet/a", 1));
+        leader.pass(500);
+        flood(50, "noisy/a", 1);
+        deploy(builder('/', BYTES / 4));
+        flood(10, "noisy/a", 1);
+
+        assertRetained("paid");
+        assertThat(keys().count()).isLessThan(15);
+        assertThat(leader.view().keyLimit().partition()).isEqualTo("noisy/");
+        assertThat(leader.view().keyRetentionMillis()).isLessThan(500);
+    }
+
+    @Test
+    void keysFromBeforeLevel8CountAgainstTheirPartitions() {
+        leader = new LoneLeader(folds, FeatureLevel.LOGGED_RESULTS);
+        flood(60, "noisy/a", 1);
+        leader.ask("paid", new Pay("quiet/a", 1));
+        flood(45, "noisy/a", 0);
+        assertThat(((RowKeys) keys()).counters().partitions().active()).isFalse();
+        leader.commit(
+                new Payload.MembersSet(leader.machine.appliedState().members().withFeatureLevel(FeatureLevel.LATEST)));
+        flood(100, "noisy/a", 0);
+
+        assertRetained("paid");
+    }
+
+    @Test
+    void aNewRuleAppliesToNewKeys() {
+        leader.ask("before", new Pay("quiet/a", 1));
+        deploy(builder(':', BYTES));
+        leader.ask("after", new Pay("all/quiet:a", 1));
+        flood(100, "all/noisy:a", 1);
+
+        assertRetained("before", "after");
+    }
+
+    @Test
+    void onlyLargePartitionsAreRefusedAndLearnNothingAboutOthers() {
+        deploy(builder('/', BYTES).refusingKeysWhenFull());
+        for (String noisy : List.of("first/a", "second/a", "third/a")) {
+            flood(60, noisy, 0);
+        }
+        leader.ask("paid", new Pay("quiet/a", 1));
+
+        assertRetained("noise0", "paid");
+        assertThat(keys().keyBytes()).isLessThanOrEqualTo(BYTES / 4 * 3);
+        assertThat(leader.ask("more", new Pay("first/a", 1)))
+                .isInstanceOfSatisfying(
+                        Payload.Aborted.class,
+                        refused -> assertThat(refused.reply().why())
+                                .contains("its partition has no room")
+                                .doesNotContain(" " + keys().count() + " "));
+
+        deploy(builder('/', BYTES + 100).refusingKeysWhenFull());
+        assertThat(keys().retention().bytes()).isEqualTo(BYTES + 100);
+    }
+}
