@@ -61,7 +61,7 @@ final class IndexMutants {
                 Mutant.of("rejected request not answered", SOURCE, "its sender waits for ever")
                         .patch(
                                 "machine/AnswerFolds.java",
-                                "List.of(response.emit())",
+                                "List.of(kinds.scoped(receiver, response.emit(), before.table()))",
                                 "result.reason() == null ? List.of(response.emit()) : List.<Action>of()")
                         .withFaults(TABLES + "LOSS")
                         .caughtBy("ANSWER_ONCE"),

@@ -1,6 +1,7 @@
 package io.murmuration.testkit.mutants;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Bugs that split a partition, or let one see another. */
 final class PartitionMutants {
@@ -9,9 +10,44 @@ final class PartitionMutants {
     private static final String LEVELS = "io.murmuration.core.log.FeatureActivationTest#";
     private static final String USERS = "io.murmuration.testkit.sim.node.PartitionedUsersTest#";
 
+    private static final String SHARES = "io.murmuration.testkit.sim.node.PartitionedEffectsTest#";
+    private static final String DELIVERIES = "core/apply/leader/Deliveries.java";
+
     private PartitionMutants() {}
 
     static List<Mutant> all() {
+        return Stream.concat(ofKeys().stream(), ofEffects().stream()).toList();
+    }
+
+    private static List<Mutant> ofEffects() {
+        return List.of(
+                Mutant.of("backlog without a reserve", SOURCE, "one tenant's outage refuses the commands of all")
+                        .patch("core/apply/leader/BacklogCheck.java", " || shares.admits(partition)", "")
+                        .caughtByUnitTest(SHARES + "thePartitionsThatFillTheBacklogAreRefusedAlone"),
+                Mutant.of("delivered effect stays on its partition's count", SOURCE, "a quiet tenant is refused")
+                        .patch("core/apply/rows/RowEffects.java", "charge(first, effect, -1);", "")
+                        .caughtByUnitTest(SHARES + "thePartitionsThatFillTheBacklogAreRefusedAlone"),
+                Mutant.of("parked timer awaits the whole backlog", SOURCE, "it waits for another tenant's receiver")
+                        .patch(
+                                "core/apply/leader/ResumeSchedule.java",
+                                "? List.of() : forReserve()",
+                                "? List.of() : List.of()")
+                        .caughtByUnitTest(SHARES + "aTimerWaitsOnlyForItsOwnPartition"),
+                Mutant.of("one partition takes all attempts", SOURCE, "its hanging handler delays all tenants")
+                        .patch(DELIVERIES, "free > Math.max(1, max / 8)", "free > 0")
+                        .caughtByUnitTest(SHARES + "attemptsThatHangLeaveRoomForOtherPartitions"),
+                Mutant.of("effect key not scoped", SOURCE, "an effect waits behind another tenant's")
+                        .patch(
+                                "machine/EntityFold.java",
+                                "scoped.add(kinds.scoped(key, emit, rows.table()));",
+                                "scoped.add(emit);")
+                        .caughtByUnitTest(SHARES + "aSharedKeyIsReportedAndAScopedOneHoldsUpNobody"),
+                Mutant.of("scoped key overtakes the plain one", SOURCE, "a deployment reorders a tenant's effects")
+                        .patch(DELIVERIES, "head.attempts > 0 ? null : owners", "head.attempts >= 0 ? null : owners")
+                        .caughtByUnitTest(SHARES + "aPartitionKeepsItsOrderWhenTheOptionChanges"));
+    }
+
+    private static List<Mutant> ofKeys() {
         return List.of(
                 Mutant.of("shard chosen by the whole key", SOURCE, "a partition is split")
                         .patch("sharding/ShardedGroup.java", "partitions.ofKey(key)", "key")

@@ -101,7 +101,7 @@ final class PendingWorkMutants {
         String kept = "io.murmuration.testkit.replay.KeptWorkTest#";
         return List.of(
                 Mutant.of("failed work is dropped at level 7", "effects", "a charge is never credited")
-                        .patch("core/apply/leader/Admission.java", "&& !growth.maySetAside(state)", "")
+                        .patch("core/apply/leader/Admission.java", "&& !shares.setsAside(next, growth)", "")
                         .withJobs("UPGRADE")
                         .caughtBy("TIMER_ONCE")
                         .from(11),

@@ -22,6 +22,7 @@ public final class Ledger {
         return Tenant.kind(transfer)
                 .kind("accounts", Account.kind())
                 .partitionedAt('/')
+                .scopingEffectKeys()
                 .publishing(Booked.class, Duration.ofDays(7), 1L << 30)
                 .rejectingOnException()
                 .build();

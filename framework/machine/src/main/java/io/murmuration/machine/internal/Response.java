@@ -19,6 +19,9 @@ import java.util.UUID;
  */
 public record Response<C, V>(UUID id, String kind, String sender, String key, C command, Status status, List<V> value)
         implements RequestOrAnswer<C> {
+    /** Begins the effect key of an answer, unless that is scoped. */
+    public static final String KEY_PREFIX = "answer/";
+
     private static final String REFUSED = "refused ";
 
     /** The outcomes of {@link Answer}, and one more. */
@@ -37,7 +40,7 @@ public record Response<C, V>(UUID id, String kind, String sender, String key, C 
 
     /** Sends it. The answers of one receiver to the requests of one effect key keep their order. */
     public Action.Emit emit() {
-        return new Action.Emit("answer/" + (isMarked() ? key.substring(mark().length()) : key), this);
+        return new Action.Emit(KEY_PREFIX + (isMarked() ? key.substring(mark().length()) : key), this);
     }
 
     /**

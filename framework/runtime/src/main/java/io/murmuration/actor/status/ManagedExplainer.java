@@ -175,7 +175,7 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         return String.format(
                 Locale.ROOT,
                 "An effect is failing (key %s, type %s, id %s, attempts %,d): %s%s It is retried, and"
-                        + " later effects of its key wait. %s"
+                        + " later effects of its key wait. %s%s"
                         + " Failing effects: %,d of %,d pending.",
                 Printable.quoted(effect.key()),
                 Printable.of(effect.type(), TEXT_CHARS_MAX),
@@ -186,8 +186,17 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                 effect.resultWaits()
                         ? "It completes by itself when that cause has ended. Discarding it would lose its result."
                         : "Repair its receiver, or run " + Remedy.discardEffect(effect.id()) + ".",
+                heldUp(effect.partitions()),
                 view.delivering().failing(),
                 view.effects());
+    }
+
+    private static String heldUp(List<String> partitions) {
+        return partitions.isEmpty()
+                ? ""
+                : " It belongs to the partition " + Printable.quoted(partitions.get(0)) + ", and holds up an effect of "
+                        + Printable.quoted(partitions.get(1)) + " with the same key. To give each partition its own"
+                        + " keys, add scopingEffectKeys() to the builder.";
     }
 
     private String delayed() {

@@ -10,6 +10,7 @@ import io.murmuration.core.apply.tables.HeapEffects;
 import io.murmuration.core.apply.tables.HeapKeys;
 import io.murmuration.core.apply.tables.HeapTimers;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
+import io.murmuration.core.apply.tables.PartitionUse;
 import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,12 @@ public final class ManagedTables {
      * loaded, it is that snapshot's time. Only the leader's admission may use it.
      */
     public long retriedUntilMillis = Long.MIN_VALUE;
+
+    /**
+     * What each partition has set aside in the reserve under this node's leadership, if any has. It is not replicated,
+     * and the copies for dry runs share it.
+     */
+    public AtomicReference<@Nullable PartitionUse> setAsideInReserve = new AtomicReference<>();
 
     /** On the leader, receives the name of each effect key whose parked timers may be able to fire. */
     @Nullable

@@ -627,8 +627,13 @@ final class ManagedLog {
                         .max()
                         .orElseThrow();
                 int ofKey = model.backlog(action.key());
+                // The partitions that hold little have a reserve.
+                int limits = group.releases().stream()
+                                .anyMatch(each -> Partitions.of(each).isDeclared())
+                        ? 3
+                        : 1;
                 require(
-                        model.backlog() < limit && ofKey < Math.max(1, limit / 10),
+                        model.backlog() < limits * limit && ofKey < Math.max(1, limit / 10),
                         Invariant.BACKLOG_BOUND,
                         () -> fold.command() + " emitted at index "
                                 + fold.meta().index() + " into a backlog of "

@@ -38,10 +38,13 @@ import io.murmuration.testkit.sim.disk.SimDisk;
 import io.murmuration.testkit.sim.model.SimCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -65,6 +68,12 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
     /** Returns why an effect's attempt fails, or null. */
     Function<Object, Throwable> handler = effect -> null;
 
+    /** The effects whose attempts never end. */
+    Predicate<Object> hangs = effect -> false;
+
+    /** How many attempts that hang a lane of handler slots can take. */
+    int slots = Integer.MAX_VALUE;
+
     /** What the next start holds. */
     Set<HeldWork> held = Set.of();
 
@@ -75,6 +84,8 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
     private final Image<?> origin;
     private final ArrayDeque<Payload> appended = new ArrayDeque<>();
     private final ArrayDeque<Attempt> attempts = new ArrayDeque<>();
+    private final Map<String, Integer> blocked = new HashMap<>();
+    private String reserved = "";
     private Supplier<DryRunCopy> copy;
     private DryRun.Result result;
     private long millis;
@@ -249,7 +260,17 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
 
     @Override
     public void deliver(Attempt attempt) {
-        attempts.add(attempt);
+        if (hangs.test(codec.decode(attempt.effect().value()))) {
+            blocked.merge(reserved, 1, Integer::sum);
+        } else {
+            attempts.add(attempt);
+        }
+    }
+
+    @Override
+    public boolean reserveHandler(String type) {
+        reserved = type;
+        return blocked.getOrDefault(type, 0) < slots;
     }
 
     @Override

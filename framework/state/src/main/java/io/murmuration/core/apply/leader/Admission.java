@@ -41,6 +41,7 @@ final class Admission {
     private final Blueprint<?> blueprint;
     private final SentCommands sent;
     private final GrowthCheck growth;
+    private final PartitionShares shares;
     private final DiskCheck disk;
     private final List<BeforeFold> beforeFold;
     private final List<AfterFold> afterFold;
@@ -82,7 +83,8 @@ final class Admission {
         this.disk = disk;
         ResultPartitions partitions = new ResultPartitions(blueprint.machine(), sent, blueprint.codec());
         ReplyCheck replies = new ReplyCheck(state, sent);
-        BacklogCheck backlog = new BacklogCheck(state, sent, unavailable);
+        this.shares = new PartitionShares(state);
+        BacklogCheck backlog = new BacklogCheck(state, sent, unavailable, shares);
         TimerOwners owners = new TimerOwners(blueprint.machine());
         this.beforeFold = List.of(
                 (next, conditions) -> checkKey(next, conditions.keyBytesMax()),
@@ -277,7 +279,7 @@ final class Admission {
             return RefusalOutcome.RETRIED; // No results are logged, or even the refusal is too large to send.
         }
         boolean bounded = outcome == RefusalOutcome.SET_ASIDE && refusal.cause().isBounded() && !mustKeep(next.timer());
-        return bounded && !growth.maySetAside(state) ? RefusalOutcome.DROPPED : outcome;
+        return bounded && !shares.setsAside(next, growth) ? RefusalOutcome.DROPPED : outcome;
     }
 
     /** Whether a timer may have been set aside before, or is a migration or maintenance. */

@@ -20,16 +20,21 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether the backlog has room for the effects of a change. The limit depends on the command's origin. */
+/**
+ * Decides whether the backlog has room for the effects of a change. The limit depends on the command's origin, and a
+ * partition that holds little passes all but the limit of one key.
+ */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class BacklogCheck {
     private final AppliedState<?> state;
     private final MachineOptions.Backlog limit;
+    private final PartitionShares shares;
     private final Predicate<Encoded> isSent;
     private final Supplier<Set<String>> unavailable;
 
     /** {@code unavailable} returns the receivers of relayed effects that cannot be reached. */
-    BacklogCheck(AppliedState<?> state, SentCommands sent, Supplier<Set<String>> unavailable) {
+    BacklogCheck(AppliedState<?> state, SentCommands sent, Supplier<Set<String>> unavailable, PartitionShares shares) {
+        this.shares = shares;
         this.unavailable = unavailable;
         this.state = state;
         this.limit = state.blueprint().machine().options().backlog();
@@ -44,8 +49,12 @@ final class BacklogCheck {
         }
         String why =
                 next.effect() == null ? whyFullForCommand(change) : whyFullForResult(next.effect(), change.actions());
-        if (why == null) {
+        String partition = why == null || !keysHaveRoom(change.actions()) ? null : shares.of(change);
+        if (why == null || shares.admits(partition)) {
             return null;
+        }
+        if (partition != null && next.effect() == null && !(change.fold().command() instanceof Relayed<?>)) {
+            why = whyFullFor(partition);
         }
         return new Refusal(
                 FailureCause.BACKLOG_FULL,
@@ -53,6 +62,21 @@ final class BacklogCheck {
                         ? "The sent command was not applied, because " + why
                         : "The command was not applied, because it emits an effect and " + why
                                 + " Retry later. Replica.explain() on the leader names an effect that is failing.");
+    }
+
+    private boolean keysHaveRoom(List<Prepared> actions) {
+        return actions.stream()
+                .allMatch(each -> !(each.action() instanceof Action.Emit emit) || passes(emit, Set.of()));
+    }
+
+    /** A caller learns nothing about the other partitions. */
+    private String whyFullFor(String partition) {
+        EffectBacklog.QueueSize own = shares.useOf(partition);
+        return String.format(
+                Locale.ROOT,
+                "the backlog is full, and about %,d effects (%,d bytes) of its own partition await delivery.",
+                own.count(),
+                own.bytes());
     }
 
     private @Nullable String whyFullForCommand(Change change) {
@@ -144,7 +168,7 @@ final class BacklogCheck {
         for (Prepared each : actions) {
             if (each.action() instanceof Action.Emit emit) {
                 String queue = ManagedState.nameOf(emit.key());
-                boolean waits = effects().room(limit) == 0
+                boolean waits = (effects().room(limit) == 0 && !shares.admits(shares.of(timer)))
                         || effects().roomOf(queue, limit) == 0
                         || timers.isBehind(timer, queue);
                 if (waits && (found == null || new ManagedState.Parked(queue).equals(timer.hold()))) {

@@ -4,6 +4,7 @@ import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.leader.LeaderPort.Attempt;
+import io.murmuration.core.apply.rows.RowEffects;
 import io.murmuration.core.apply.tables.EffectBacklog;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.Codec;
@@ -16,8 +17,8 @@ import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.spi.Relayed;
-import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,13 +35,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Bounded by the backlog's keys, and on disk by a {@link DeliveryWindow}. Retries use at most half of the
  * concurrency, so that effects that hang cannot starve new ones. {@link Relayed} effects use none of it:
- * {@link Receivers} schedules them.
+ * {@link Receivers} schedules them. Partitions take turns, and none gets the last eighth of the concurrency for itself.
  */
 final class Deliveries {
     /** One attempt in this many does not say how full the backlog is, which a receiver below level 4 refuses. */
     private static final int PLAIN_ATTEMPT_EVERY = 4;
 
+    /** Begins the name of the handler slots and of the window's part for partitions that use little of them. */
+    private static final String FEW = "few ";
+
     private final AppliedState<?> state;
+    private final EffectOwners owners;
+    private final PartitionShares shares;
     private final DeliveryWindow window;
     private final DeliveryBytes inFlight = new DeliveryBytes();
     private final DeliveryLimits limits;
@@ -51,21 +57,36 @@ final class Deliveries {
 
     private Receivers<Head> receivers;
     private final Map<String, Head> heads = new HashMap<>();
-    private final ArrayDeque<Head> fresh = new ArrayDeque<>(0);
+    private final PartitionTurns<Head> fresh = turns();
+
+    /** The retries whose time has come. */
+    private final PartitionTurns<Head> due = turns();
+
     private final PriorityQueue<Head> retries =
             new PriorityQueue<>(1, (one, other) -> Long.signum(one.deadline - other.deadline));
     /**
      * By type, the heads that wait for a slot. They have no attempt yet, so they can neither time out nor be given up.
      */
-    private final Map<String, ArrayDeque<Head>> withoutSlot = new LinkedHashMap<>();
+    private final Map<String, PartitionTurns<Head>> withoutSlot = new LinkedHashMap<>();
 
     /** Likewise by account, those that wait for memory. */
-    private final Map<String, ArrayDeque<Head>> withoutMemory = new LinkedHashMap<>();
+    private final Map<String, PartitionTurns<Head>> withoutMemory = new LinkedHashMap<>();
 
     /** By attempt id, which is also the order of their deadlines. */
     private final Map<Long, Head> running = new LinkedHashMap<>();
     /** The heads whose last attempt failed, in the order of their first failure. */
     private final Set<Head> failing = new LinkedHashSet<>();
+
+    /** Those of them that hold up another partition. */
+    private final Set<Head> holdingUp = new LinkedHashSet<>();
+
+    /** By partition, the number of heads, and of running attempts that are not relayed. */
+    private final Map<String, Integer> headsBy = new HashMap<>();
+
+    private final Map<String, Integer> runningBy = new HashMap<>();
+
+    /** The partitions that have heads, and further keys outside the window. */
+    private final Set<String> leftOut = new HashSet<>();
 
     private int runningRetries;
     private long attempts;
@@ -82,7 +103,17 @@ final class Deliveries {
         /** Null unless the effect is relayed. */
         final @Nullable String receiver;
 
+        /** Empty without partitions. */
+        final String partition;
+
+        /** Its part of the window. */
+        final String destination;
+
         ManagedState.@Nullable Effect effect;
+        EffectOwners.Search behind = EffectOwners.Search.NONE;
+
+        /** How often it has found an earlier effect under another spelling of its key. */
+        int waits;
 
         long attempt;
         int attempts;
@@ -110,10 +141,9 @@ final class Deliveries {
             this.bytes = DeliveryBytes.of(effect.value());
             this.type = effect.value().manifest();
             this.account = receiver != null ? receiver : bytes == 0 ? type : "large " + type;
-        }
-
-        String destination() {
-            return receiver == null ? type : receiver;
+            this.partition = owners.ofFirst(queue);
+            boolean few = owners.areKnown() && window.areFew(headsBy.getOrDefault(partition, 0));
+            this.destination = (few ? FEW : "") + (receiver == null ? type : receiver);
         }
 
         boolean fits() {
@@ -131,12 +161,22 @@ final class Deliveries {
         }
 
         ManagedView.Failing failing() {
-            return new ManagedView.Failing(queue, type, id, attempts, error, resultWaits);
+            String other = behind.found();
+            return new ManagedView.Failing(
+                    queue,
+                    type,
+                    id,
+                    attempts,
+                    error,
+                    resultWaits,
+                    other == null ? List.of() : List.of(partition, other));
         }
     }
 
     Deliveries(Blueprint<?> blueprint, AppliedState<?> state, DeliveryLimits limits, LeaderPort port) {
         this.state = state;
+        this.owners = new EffectOwners(state);
+        this.shares = new PartitionShares(state);
         this.window = new DeliveryWindow(state);
         boolean relays = blueprint.machine().commands().stream().anyMatch(Relayed.class::isAssignableFrom);
         this.codec = relays ? blueprint.codec() : null;
@@ -171,6 +211,14 @@ final class Deliveries {
         inFlight.clear();
         heads.clear();
         fresh.clear();
+        due.clear();
+        holdingUp.clear();
+        headsBy.clear();
+        leftOut.clear();
+        runningBy.clear();
+        if (backlog() instanceof RowEffects rows) {
+            rows.forgetUse();
+        }
         withoutSlot.clear();
         withoutMemory.clear();
         retries.clear();
@@ -211,9 +259,12 @@ final class Deliveries {
             return;
         }
         Head head = new Head(first, queue, receiverOf(first));
-        if (window.admits(head.destination(), scanned)) {
+        if (window.admits(head.destination, scanned)) {
             heads.put(queue, head);
+            count(headsBy, head, 1);
             enqueue(head);
+        } else if (owners.areKnown() && headsBy.containsKey(head.partition)) {
+            leftOut.add(head.partition);
         }
     }
 
@@ -230,14 +281,29 @@ final class Deliveries {
     private void forget(Head head) {
         head.hold(0);
         failing.remove(heads.remove(head.queue));
-        window.release(head.destination(), head.hasFailed);
+        holdingUp.remove(head);
+        count(headsBy, head, -1);
+        window.release(head.destination, head.hasFailed);
+        if (!headsBy.containsKey(head.partition) && leftOut.remove(head.partition)) {
+            window.leftOut(head.destination); // It has few keys again, so it need not wait for the large partitions.
+        }
+    }
+
+    private static void count(Map<String, Integer> counts, Head head, int change) {
+        counts.merge(head.partition, change, (former, added) -> former + added == 0 ? null : former + added);
     }
 
     /** Returns false if too many are failing. The head is then forgotten, as it is when the leader changes. */
     private boolean keepsFailing(Head head) {
-        head.hasFailed = head.hasFailed || window.admitsFailure(head.destination());
+        head.hasFailed = head.hasFailed || window.admitsFailure(head.destination);
         if (head.hasFailed) {
             failing.add(head);
+            head.behind = owners.otherBehind(head.queue, head.partition, head.behind);
+            if (head.behind.found() == null) {
+                holdingUp.remove(head);
+            } else {
+                holdingUp.add(head);
+            }
         } else {
             forget(head);
         }
@@ -264,6 +330,7 @@ final class Deliveries {
             receivers.remove(head.receiver, head);
         } else {
             fresh.remove(head);
+            due.remove(head);
             withoutSlot.values().forEach(waiting -> waiting.remove(head));
             withoutMemory.values().forEach(waiting -> waiting.remove(head));
             retries.remove(head);
@@ -285,67 +352,123 @@ final class Deliveries {
         int timedOut = 0;
         for (Head head = oldestRunning(); head != null && Deadline.due(head.deadline, now); head = oldestRunning()) {
             timedOut += head.receiver == null ? 1 : 0;
-            ArrayDeque<Head> waiting = withoutMemory.getOrDefault(head.account, withoutSlot.get(head.type));
-            if (waiting != null && !waiting.isEmpty()) {
-                waiting.addFirst(waiting.removeLast()); // The newest goes first, as below.
+            PartitionTurns<Head> waiting = withoutMemory.getOrDefault(head.account, withoutSlot.get(head.type));
+            if (waiting != null) {
+                waiting.preferNewest(head.partition); // The newest goes first, as below.
             }
             port.abandon(head.attempt());
             String error = "its handler did not complete within " + limits.timeoutNanos() / 1_000_000 + " ms";
             failed(head.attempt, error, head.receiver == null ? null : new Relayed.Unavailable(error, false), now);
         }
+        shares.prepare();
         window.scan(now, this::found);
         for (Head head = receivers.next(now); head != null; head = receivers.next(now)) {
-            start(head, now);
+            if (!awaitsEarlier(head, now)) {
+                start(head, now);
+            }
         }
         if (!withoutMemory.isEmpty()) {
             withoutMemory.values().forEach(waiting -> resume(waiting, now));
-            withoutMemory.values().removeIf(ArrayDeque::isEmpty);
+            withoutMemory.values().removeIf(PartitionTurns::isEmpty);
         }
         withoutSlot.values().forEach(waiting -> resumeThoseWithMemory(waiting, now));
-        withoutSlot.values().removeIf(ArrayDeque::isEmpty);
-        while (mayRetry() && Deadline.due(retries.element().deadline, now)) {
-            startOrWait(retries.remove(), now);
+        withoutSlot.values().removeIf(PartitionTurns::isEmpty);
+        while (!retries.isEmpty() && Deadline.due(retries.element().deadline, now)) {
+            due.add(retries.remove());
         }
-        while (hasRoom() && !fresh.isEmpty()) {
+        for (Head head = nextRetry(); head != null; head = nextRetry()) {
+            startOrWait(due.take(head), now);
+        }
+        for (Head head = nextIn(fresh); head != null; head = nextIn(fresh)) {
             // The oldest are likely to hang like their predecessors, so the newest gets the place of a timeout.
-            startOrWait(timedOut-- > 0 ? fresh.removeLast() : fresh.remove(), now);
+            if (timedOut-- > 0) {
+                fresh.preferNewest(head.partition);
+            }
+            startOrWait(fresh.take(head), now);
+        }
+        if (owners.areKnown()) {
+            // A line may wait only for a partition that has its share, which must not delay those that have just
+            // joined.
+            withoutMemory.values().forEach(waiting -> resume(waiting, now));
+            withoutMemory.values().removeIf(PartitionTurns::isEmpty);
+            withoutSlot.values().forEach(waiting -> resume(waiting, now));
+            withoutSlot.values().forEach(waiting -> startThoseOfIdlePartitions(waiting, now));
+            withoutSlot.values().removeIf(PartitionTurns::isEmpty);
         }
     }
 
+    private @Nullable Head nextIn(PartitionTurns<Head> waiting) {
+        return waiting.isEmpty() || !hasRoom() ? null : waiting.next(this::mayStart);
+    }
+
+    private @Nullable Head nextRetry() {
+        return due.isEmpty() || !hasRoom() || !hasRoomForRetry() ? null : due.next(this::mayRetry);
+    }
+
+    private boolean awaitsEarlier(Head head, long now) {
+        String earlier = head.attempts > 0 ? null : owners.earlierThanFirst(head.queue, head.partition);
+        if (earlier != null) {
+            head.waits = Math.min(head.waits + 1, Long.SIZE);
+            head.resultWaits = true;
+            retryLater(
+                    head, "it waits for an earlier effect of its partition, which has the key " + earlier, null, now);
+        }
+        return earlier != null;
+    }
+
     private void startOrWait(Head head, long now) {
+        if (awaitsEarlier(head, now)) {
+            return;
+        }
         if (!head.fits() || withoutMemory.containsKey(head.account)) {
             awaitMemory(head);
         } else if (!withoutSlot.containsKey(head.type) && port.reserveHandler(head.type)) {
             start(head, now);
         } else {
-            withoutSlot.computeIfAbsent(head.type, type -> new ArrayDeque<>()).add(head);
+            withoutSlot.computeIfAbsent(head.type, type -> turns()).add(head);
         }
     }
 
-    private void awaitMemory(Head head) {
-        withoutMemory
-                .computeIfAbsent(head.account, account -> new ArrayDeque<>())
-                .add(head);
+    private static PartitionTurns<Head> turns() {
+        return new PartitionTurns<>(head -> head.partition);
     }
 
-    private void resumeThoseWithMemory(ArrayDeque<Head> waiting, long now) {
+    private void awaitMemory(Head head) {
+        withoutMemory.computeIfAbsent(head.account, account -> turns()).add(head);
+    }
+
+    private void resumeThoseWithMemory(PartitionTurns<Head> waiting, long now) {
         resume(waiting, now);
-        while (!waiting.isEmpty() && !waiting.element().fits()) {
-            awaitMemory(waiting.remove());
+        for (Head head = waiting.next(any -> true); head != null && !head.fits(); head = waiting.next(any -> true)) {
+            awaitMemory(waiting.take(head));
             resume(waiting, now);
         }
     }
 
-    private void resume(ArrayDeque<Head> waiting, long now) {
-        while (hasRoom() && !waiting.isEmpty()) {
-            if (waiting.element().attempts > 0 && !hasRoomForRetry()) {
-                waiting.element().deadline = now;
-                retries.add(waiting.remove());
-            } else if (waiting.element().fits() && port.reserveHandler(waiting.element().type)) {
-                start(waiting.remove(), now);
+    private void resume(PartitionTurns<Head> waiting, long now) {
+        for (Head head = nextIn(waiting); head != null; head = nextIn(waiting)) {
+            if (head.attempts > 0 && !mayRetry(head)) {
+                head.deadline = now;
+                retries.add(waiting.take(head));
+            } else if (head.fits() && port.reserveHandler(head.type)) {
+                start(waiting.take(head), now);
             } else {
                 return;
             }
+        }
+    }
+
+    /** The handlers of one partition may block all slots of a type, so partitions without an attempt have their own. */
+    private void startThoseOfIdlePartitions(PartitionTurns<Head> waiting, long now) {
+        while (hasRoom()) {
+            Head head = waiting.next(each -> !runningBy.containsKey(each.partition));
+            if (head == null
+                    || !head.fits()
+                    || (head.attempts > 0 && !hasRoomForRetry())
+                    || !port.reserveHandler(FEW + head.type)) {
+                return;
+            }
+            start(waiting.take(head), now);
         }
     }
 
@@ -353,14 +476,30 @@ final class Deliveries {
         Head oldest = oldestRunning();
         return Deadline.earlier(
                 Deadline.earlier(oldest == null ? Deadline.NEVER : oldest.deadline, receivers.wakeAt()),
-                Deadline.earlier(mayRetry() ? retries.element().deadline : Deadline.NEVER, window.wakeAt()));
+                Deadline.earlier(awaitsRetry() ? retries.element().deadline : Deadline.NEVER, window.wakeAt()));
     }
 
     private boolean hasRoom() {
         return running.size() - receivers.running() < limits.concurrency();
     }
 
-    private boolean mayRetry() {
+    private boolean mayStart(Head head) {
+        return hasShare(head, running.size() - receivers.running(), limits.concurrency());
+    }
+
+    private boolean mayRetry(Head head) {
+        return hasRoomForRetry() && mayStart(head) && hasShare(head, runningRetries, limits.concurrency() / 2);
+    }
+
+    /** In the last eighth of a limit, a partition may have one attempt, or a quarter of what is free. */
+    private boolean hasShare(Head head, int used, int max) {
+        int free = max - used;
+        return !owners.areKnown()
+                || free > Math.max(1, max / 8)
+                || 4L * runningBy.getOrDefault(head.partition, 0) <= Math.max(0, free);
+    }
+
+    private boolean awaitsRetry() {
         return !retries.isEmpty() && hasRoom() && hasRoomForRetry();
     }
 
@@ -375,6 +514,9 @@ final class Deliveries {
     private void start(Head head, long now) {
         head.effect = backlog().first(head.queue);
         head.hold(head.bytes);
+        if (head.receiver == null) {
+            count(runningBy, head, 1);
+        }
         runningRetries += head.attempts > 0 && head.receiver == null ? 1 : 0;
         head.attempts = Math.min(head.attempts, Integer.MAX_VALUE - 1) + 1;
         head.attempt = ++attempts;
@@ -400,6 +542,7 @@ final class Deliveries {
             head.hold(DeliveryBytes.of(result));
         }
         head.succeeded = true;
+        holdingUp.remove(head);
         failing.remove(head);
         boolean logsSources = state.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS;
         return new Payload.EffectCompleted(head.queue, head.id, result, logsSources ? receiver : null);
@@ -434,7 +577,8 @@ final class Deliveries {
     private void retryLater(Head head, String error, @Nullable Throwable cause, long now) {
         failures++;
         head.error = ReplyLimits.truncated(error);
-        head.deadline = Deadline.after(now, limits.backoffNanos(head.attempts, head.id.hashCode()));
+        head.deadline = Deadline.after(
+                now, limits.backoffNanos(head.attempts == 0 ? head.waits : head.attempts, head.id.hashCode()));
         if (head.receiver != null) {
             receivers.answered(head.receiver);
         }
@@ -457,7 +601,7 @@ final class Deliveries {
         receivers.unavailable(receiver, head, now);
         if (!keepsFailing(head)) {
             receivers.remove(receiver, head);
-            window.leftOut(receiver);
+            window.leftOut(head.destination);
         }
         if (!why.isPlanned()) {
             failures++;
@@ -483,14 +627,16 @@ final class Deliveries {
             head.effect = null;
             head.hold(0);
         }
-        if (head != null && head.attempts > 1 && head.receiver == null) {
-            runningRetries--;
+        if (head != null && head.receiver == null) {
+            count(runningBy, head, -1);
+            runningRetries -= head.attempts > 1 ? 1 : 0;
         }
         return head;
     }
 
     ManagedView.Delivering view() {
-        Head first = failing.isEmpty() ? null : failing.iterator().next();
+        Set<Head> shown = holdingUp.isEmpty() ? failing : holdingUp;
+        Head first = shown.isEmpty() ? null : shown.iterator().next();
         return new ManagedView.Delivering(
                 running.size(), attempts, failures, failing.size(), first == null ? null : first.failing());
     }

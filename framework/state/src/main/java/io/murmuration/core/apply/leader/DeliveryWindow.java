@@ -76,6 +76,11 @@ final class DeliveryWindow {
         return Math.max(KEYS_MIN, keysMax() / Math.max(1, destinations.size()));
     }
 
+    /** Whether a partition with this many tracked keys has few, so that the next goes to a destination for such. */
+    boolean areFew(int keys) {
+        return keys <= share() / 16;
+    }
+
     /** Passes on all keys now, or lets the scan find them. */
     void begin(long now, Consumer<String> found) {
         destinations.clear();

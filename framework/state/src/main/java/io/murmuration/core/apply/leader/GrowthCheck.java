@@ -123,12 +123,22 @@ public final class GrowthCheck {
     /** A program may throw on purpose, so what is set aside for that must not crowd out other data. */
     boolean maySetAside(AppliedState<?> state) {
         Timers timers = state.managed().timers;
-        long bytesMax = HeapData.holdsItems(state)
-                ? Math.min(SET_ASIDE_BYTES_MAX, room.share() / SET_ASIDE_PARTS)
-                : SET_ASIDE_BYTES_MAX;
+        long bytesMax = setAsideBytesMax(state);
         // The count alone may decide, which saves reading the rows.
         return HeapData.ofItems(timers.setAsideCount(), 0) <= bytesMax
                 && HeapData.ofItems(timers.setAsideCount(), timers.setAsideBytes()) <= bytesMax;
+    }
+
+    /** What is left of another half of that room, which is for the partitions that have not filled it. */
+    long setAsideReserve(AppliedState<?> state) {
+        Timers timers = state.managed().timers;
+        return setAsideBytesMax(state) * 3 / 2 - HeapData.ofItems(timers.setAsideCount(), timers.setAsideBytes());
+    }
+
+    private long setAsideBytesMax(AppliedState<?> state) {
+        return HeapData.holdsItems(state)
+                ? Math.min(SET_ASIDE_BYTES_MAX, room.share() / SET_ASIDE_PARTS)
+                : SET_ASIDE_BYTES_MAX;
     }
 
     private static long keyBytes(@Nullable KeyedCommand keyed) {

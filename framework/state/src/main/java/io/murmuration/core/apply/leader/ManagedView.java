@@ -155,7 +155,7 @@ public record ManagedView(
      * @param attempts the attempts that were started
      * @param failures the attempts that failed or timed out
      * @param failing the number of effects whose last attempt failed
-     * @param longest the one that has been failing longest, or null
+     * @param longest one that holds up another partition, or else the one that has been failing longest, or null
      */
     public record Delivering(
             int running,
@@ -170,6 +170,19 @@ public record ManagedView(
      * @param key the name of its key, which is the application's text
      * @param error the last failure, as a clause that may contain the application's text
      * @param resultWaits whether its handler has succeeded, and the group cannot take the result yet
+     * @param partitions its partition and another whose effect waits behind it, or empty if none is known
      */
-    public record Failing(String key, String type, UUID id, int attempts, String error, boolean resultWaits) {}
+    public record Failing(
+            String key,
+            String type,
+            UUID id,
+            int attempts,
+            String error,
+            boolean resultWaits,
+            List<String> partitions) {
+        /** An effect that holds up no other partition. */
+        public Failing(String key, String type, UUID id, int attempts, String error, boolean resultWaits) {
+            this(key, type, id, attempts, error, resultWaits, List.of());
+        }
+    }
 }

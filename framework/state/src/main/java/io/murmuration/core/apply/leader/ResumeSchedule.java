@@ -23,7 +23,11 @@ final class ResumeSchedule {
     private static final int WAVE_MAX = 4_096;
     private static final int QUEUES_MAX = 512;
 
+    /** How many effect keys a step examines for the reserve of a full backlog. */
+    private static final int RESERVE_QUEUES_MAX = 32;
+
     private final AppliedState<?> state;
+    private final PartitionShares shares;
     private final ManagedTables tables;
     private final MachineOptions.Backlog limit;
     private final boolean holds;
@@ -35,6 +39,15 @@ final class ResumeSchedule {
     private @Nullable String scanned = "";
 
     private boolean scansAgain;
+
+    /** While the backlog is full, the keys whose timers may have room in its reserve. */
+    private final Set<String> forReserve = new LinkedHashSet<>();
+
+    /** The last key that the search for those has found, and how many times it has yet to reach the end. */
+    private String searched = "";
+
+    private int searchesLeft = 1;
+    private int effectsBefore;
 
     private final CauseProbes probes;
 
@@ -53,7 +66,23 @@ final class ResumeSchedule {
         this.limit = limit;
         this.holds = holds;
         this.probes = new CauseProbes(state);
-        tables.mayResume = this::add;
+        this.shares = new PartitionShares(state);
+        tables.mayResume = this::changed;
+    }
+
+    private void changed(String queue) {
+        add(queue);
+        if (shares.apply() && forReserve.size() < QUEUES_MAX && mayUseReserve(queue)) {
+            forReserve.add(queue);
+        }
+    }
+
+    private boolean mayUseReserve(String queue) {
+        if (tables.effects.room(limit) > 0 || ManagedState.Parked.causeOf(queue) != null) {
+            return false;
+        }
+        ManagedState.Timer first = tables.timers.firstIn(queue);
+        return first != null && hasRoom(queue) && shares.admits(shares.of(first));
     }
 
     /** Rows can hold more keys than the heap, so a scan finds the others later. */
@@ -67,6 +96,10 @@ final class ResumeSchedule {
         }
     }
 
+    private boolean hasRoom(String name) {
+        return tables.effects.roomOf(name, limit) > 0;
+    }
+
     private void scan() {
         while ((scanned != null || scansAgain) && (queues.size() < QUEUES_MAX || !tables.areRows())) {
             if (scanned == null) {
@@ -75,7 +108,7 @@ final class ResumeSchedule {
             }
             List<String> page = tables.timers.queuesAfter(scanned);
             page.stream()
-                    .filter(name -> ManagedState.Parked.causeOf(name) == null && tables.effects.roomOf(name, limit) > 0)
+                    .filter(name -> ManagedState.Parked.causeOf(name) == null && hasRoom(name))
                     .forEach(queues::add);
             scanned = page.isEmpty() ? null : page.get(page.size() - 1);
         }
@@ -132,7 +165,32 @@ final class ResumeSchedule {
         return !probes.isEmpty();
     }
 
+    /** Any delivery can make a partition small, so a search of all keys follows it, a few in each step. */
+    private List<Payload> forReserve() {
+        searchesLeft = tables.effects.count() < effectsBefore ? 2 : searchesLeft;
+        effectsBefore = tables.effects.count();
+        if (searchesLeft > 0 && forReserve.isEmpty()) {
+            List<String> page = tables.timers.queuesAfter(searched);
+            forReserve.addAll(page.subList(0, Math.min(page.size(), RESERVE_QUEUES_MAX)));
+            searched = page.size() > RESERVE_QUEUES_MAX ? page.get(RESERVE_QUEUES_MAX - 1) : "";
+            searchesLeft -= searched.isEmpty() ? 1 : 0;
+        }
+        List<Payload> entries = new ArrayList<>();
+        for (int left = Math.min(forReserve.size(), RESERVE_QUEUES_MAX); left > 0 && entries.size() < waveMax; left--) {
+            String queue = forReserve.iterator().next();
+            forReserve.remove(queue);
+            if (mayUseReserve(queue)) {
+                entries.add(new Payload.Resume(queue));
+                forReserve.add(queue);
+            }
+        }
+        return entries;
+    }
+
     private List<Payload> forBacklog() {
+        if (shares.apply() && tables.effects.room(limit) == 0) {
+            return tables.timers.parkedCount() == 0 ? List.of() : forReserve();
+        }
         List<Payload> entries;
         do {
             scan();

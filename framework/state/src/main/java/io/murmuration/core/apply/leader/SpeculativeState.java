@@ -8,6 +8,7 @@ import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.result.ResultWriter;
+import io.murmuration.core.apply.rows.RowEffects;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
@@ -70,6 +71,12 @@ final class SpeculativeState {
         this.mutable = mutable;
         this.committed = committed;
         copy.managed().retriedUntilMillis = committed.managed().retriedUntilMillis;
+        copy.managed().setAsideInReserve = committed.managed().setAsideInReserve;
+        if (copy.managed().effects instanceof RowEffects own
+                && committed.managed().effects instanceof RowEffects original
+                && copy.applied().equals(committed.applied())) {
+            own.inheritUse(original);
+        }
         // It answers no caller, so it need not recognize a retry by its contents.
         this.applier = new EntryApplier(copy, command -> 0);
         this.growth = new GrowthCheck(room, copy.blueprint().machine().options());

@@ -2,11 +2,14 @@ package io.murmuration.core.apply.rows;
 
 import io.murmuration.core.apply.tables.EffectBacklog;
 import io.murmuration.core.apply.tables.HeapEffects;
+import io.murmuration.core.apply.tables.PartitionUse;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.ManagedState.Effect;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCounters;
 import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.Partitions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -17,11 +20,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps effects as rows, in the order in which they were emitted. */
 public final class RowEffects extends EffectBacklog {
+    private static final int SLICE_ROWS = 1_024;
+    private static final int SLICE_BYTES = 1 << 20;
+
     private final ManagedRows rows;
     private long sequence;
 
@@ -32,6 +39,12 @@ public final class RowEffects extends EffectBacklog {
     private final Set<String> full = new TreeSet<>();
 
     private MachineOptions.@Nullable Backlog trackedLimit;
+
+    /** Not replicated, and null unless a leader has asked for it. It covers the effects up to {@link #counted}. */
+    private @Nullable PartitionUse use;
+
+    private Partitions rule = Partitions.NONE;
+    private long counted;
 
     private record Queue(Row row, QueueSize size, long first) {
         static Queue of(Row row) {
@@ -69,6 +82,7 @@ public final class RowEffects extends EffectBacklog {
         Queue queue = queue(name);
         long own = sequence++;
         rows.insert(RowKind.EFFECT.key(own), RowFormat.ofEffect(rows.effectOwner(), effect));
+        charge(own, rows.effectOwner(), effect, 1);
         if (queue == null) {
             Row none = new Row(RowKind.EFFECT_QUEUE.named(name), Row.DELETED);
             update(name, new Queue(none, new QueueSize(0, 0), own), effect, 1, own);
@@ -85,11 +99,13 @@ public final class RowEffects extends EffectBacklog {
         Row first = rowOf(queue.first());
         if (!RowFormat.effect(first.value()).id().equals(effect.id())) {
             Row later = Objects.requireNonNull(search(effect.id()));
+            charge(later, effect, -1);
             rows.delete(later);
             rows.delete(new Row(RowKind.QUEUED.inQueue(name, sequenceOf(later)), ManagedRows.PRESENT));
             update(name, queue, effect, -1, queue.first());
             return;
         }
+        charge(first, effect, -1);
         rows.delete(first);
         Row next = first;
         if (queue.size().count() > 1) {
@@ -98,6 +114,81 @@ public final class RowEffects extends EffectBacklog {
         }
         update(name, queue, effect, -1, sequenceOf(next));
         report(name);
+    }
+
+    private void charge(Row row, Effect effect, int sign) {
+        if (use != null) {
+            charge(sequenceOf(row), RowFormat.owner(row.value()), effect, sign);
+        }
+    }
+
+    private void charge(long number, byte[] owner, Effect effect, int sign) {
+        if (use != null && number <= counted) {
+            use.add(partitionOf(owner, rule), sign, bytesOf(effect));
+        }
+    }
+
+    /** The partition of an effect's owner. It is empty if that is unknown. */
+    public static String partitionOf(byte[] owner, Partitions rule) {
+        return owner.length == 0 ? "" : rule.ofKey(CellKeys.namesOf(owner).get(1));
+    }
+
+    /**
+     * What each partition holds. No call reads more than a slice of the backlog, oldest first, so the first results may
+     * be too low.
+     */
+    public PartitionUse useBy(Partitions partitions) {
+        if (use == null) {
+            use = new PartitionUse();
+            rule = partitions;
+            counted = -1;
+        }
+        PartitionUse result = use;
+        if (counted != Long.MAX_VALUE) {
+            long[] left = {SLICE_ROWS, SLICE_BYTES};
+            Row stop =
+                    rows.scan(RowKind.EFFECT.key(), counted < 0 ? beforeOldest : RowKind.EFFECT.key(counted), row -> {
+                        counted = sequenceOf(row);
+                        charge(row, RowFormat.effect(row.value()), 1);
+                        left[1] -= row.value().length;
+                        return --left[0] > 0 && left[1] > 0;
+                    });
+            counted = stop == null ? Long.MAX_VALUE : counted;
+        }
+        return result;
+    }
+
+    /** Continues the count of a backlog that has the same effects. */
+    public void inheritUse(RowEffects original) {
+        use = original.use == null ? null : original.use.copy();
+        rule = original.rule;
+        counted = original.counted;
+    }
+
+    /** Stops counting by partition. */
+    public void forgetUse() {
+        use = null;
+    }
+
+    /** The sequence number of the first effect of a key, which must have one. */
+    public long sequenceOfFirst(String name) {
+        return Objects.requireNonNull(queue(name)).first();
+    }
+
+    /** Visits the sequence numbers and owners of a key's effects that follow a number, until it is told to stop. */
+    public void scanQueue(String name, long after, BiPredicate<Long, byte[]> continues) {
+        Queue queue = queue(name);
+        if (queue == null || (queue.first() > after && !continues.test(queue.first(), ownerOfFirst(name)))) {
+            return;
+        }
+        if (queue.size().count() > 1) {
+            rows.scan(
+                    RowKind.QUEUED.inQueue(name),
+                    RowKind.QUEUED.inQueue(name, Math.max(after, queue.first())),
+                    row -> continues.test(
+                            sequenceOf(row),
+                            RowFormat.owner(rowOf(sequenceOf(row)).value())));
+        }
     }
 
     private void update(String name, Queue queue, Effect effect, int sign, long first) {

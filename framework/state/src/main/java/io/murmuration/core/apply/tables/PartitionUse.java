@@ -1,0 +1,74 @@
+package io.murmuration.core.apply.tables;
+
+import io.murmuration.core.apply.tables.EffectBacklog.QueueSize;
+
+/**
+ * Counts items and their bytes by partition in 24 KiB, however many partitions there are. It is a count-min sketch: a
+ * result is never too low, and exceeds the truth by about a five-hundredth of the total if all partitions are small. A
+ * partition is mistaken for a large one only if it collides with large ones in all four rows. Not thread-safe.
+ */
+public final class PartitionUse {
+    private static final int ROWS = 4;
+    private static final int WIDTH_BITS = 9;
+    private static final int WIDTH = 1 << WIDTH_BITS;
+
+    private final int[] counts;
+    private final long[] bytes;
+
+    public PartitionUse() {
+        this(new int[ROWS * WIDTH], new long[ROWS * WIDTH]);
+    }
+
+    private PartitionUse(int[] counts, long[] bytes) {
+        this.counts = counts;
+        this.bytes = bytes;
+    }
+
+    public PartitionUse copy() {
+        return new PartitionUse(counts.clone(), bytes.clone());
+    }
+
+    /** Adds an item of this size, or with -1 subtracts it. */
+    public void add(String partition, int sign, long size) {
+        long hash = hashOf(partition);
+        for (int row = 0; row < ROWS; row++) {
+            counts[cell(hash, row)] += sign;
+            bytes[cell(hash, row)] += sign * size;
+        }
+    }
+
+    public QueueSize of(String partition) {
+        long hash = hashOf(partition);
+        int count = Integer.MAX_VALUE;
+        long size = Long.MAX_VALUE;
+        for (int row = 0; row < ROWS; row++) {
+            count = Math.min(count, counts[cell(hash, row)]);
+            size = Math.min(size, bytes[cell(hash, row)]);
+        }
+        return new QueueSize(count, size);
+    }
+
+    /** The highest count and the highest size of any partition. */
+    public QueueSize largest() {
+        int count = 0;
+        long size = 0;
+        for (int at = 0; at < WIDTH; at++) {
+            count = Math.max(count, counts[at]);
+            size = Math.max(size, bytes[at]);
+        }
+        return new QueueSize(count, size);
+    }
+
+    private static int cell(long hash, int row) {
+        return row * WIDTH + (int) ((hash >>> (row * WIDTH_BITS)) & (WIDTH - 1));
+    }
+
+    private static long hashOf(String partition) {
+        long hash = 1;
+        for (int at = 0; at <= partition.length(); at++) {
+            hash = (hash + (at < partition.length() ? partition.charAt(at) : 0)) * 0x9E3779B97F4A7C15L;
+            hash ^= hash >>> 32;
+        }
+        return hash;
+    }
+}

@@ -1,0 +1,251 @@
+package io.murmuration.testkit.sim.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.apply.HeapQuota;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Payload;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.EntityBuilder;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The effects of tenants whose names begin with "loud" fail or hang, and the others must not notice. */
+final class PartitionedEffectsTest {
+    private static final int LIMIT = 100;
+    private final Throwable down = new IllegalStateException();
+
+    sealed interface Change {
+        String tenant();
+    }
+
+    record Send(String tenant, String key, String text) implements Change, Command<Void> {}
+
+    record Later(String tenant, String key, String text) implements Change, Command<Void> {}
+
+    record Fail(String tenant, String text) implements Change, Command<Void> {}
+
+    record FailLater(String tenant, String text) implements Change, Command<Void> {}
+
+    record Mail(String tenant, String text) {}
+
+    private LoneLeader leader;
+
+    private static EntityBuilder<Integer> shared() {
+        return Entities.startingFrom(0, Change.class, change -> change.tenant() + "/a")
+                .partitionedAt('/')
+                .emitting(Mail.class)
+                .on(
+                        Send.class,
+                        (sum, send, meta) -> Applied.of(sum).emit(send.key(), new Mail(send.tenant(), send.text())))
+                .on(
+                        Later.class,
+                        (sum, later, meta) -> Applied.of(sum)
+                                .schedule(
+                                        "t" + meta.index(),
+                                        Duration.ofMillis(5),
+                                        new Send(later.tenant(), later.key(), later.text())))
+                .on(Fail.class, (sum, fail, meta) -> {
+                    throw new IllegalStateException("planted");
+                })
+                .on(
+                        FailLater.class,
+                        (sum, later, meta) -> Applied.of(sum)
+                                .schedule(
+                                        "t" + meta.index(),
+                                        Duration.ofMillis(1),
+                                        new Fail(later.tenant(), later.text())));
+    }
+
+    private static EntityBuilder<Integer> scoped() {
+        return shared().scopingEffectKeys().limitingEffects(LIMIT, 1 << 20);
+    }
+
+    private static boolean isLoud(Object mail) {
+        return ((Mail) mail).tenant().startsWith("loud");
+    }
+
+    private void start(EntityBuilder<Integer> folds) {
+        leader = new LoneLeader(folds.build(), FeatureLevel.LATEST);
+        leader.handler = mail -> isLoud(mail) ? down : null;
+    }
+
+    private boolean sends(String tenant, String key, String text) {
+        return !(leader.ask(null, new Send(tenant, key, text)) instanceof Payload.Aborted);
+    }
+
+    /** Returns how many commands were admitted before the first refusal. */
+    private int flood(String tenant, String prefix) {
+        int count = 0;
+        while (count < 4 * LIMIT && sends(tenant, prefix + "k" + count, "")) {
+            count++;
+        }
+        return count;
+    }
+
+    private void assertQuietIsServed(int count) {
+        leader.delivered.clear();
+        for (int n = 0; n < count; n++) {
+            assertThat(sends("quiet", "k" + n, "")).as("command %d", n).isTrue();
+            leader.pass(3);
+        }
+        assertThat(leader.delivered).hasSize(count);
+    }
+
+    @Test
+    void thePartitionsThatFillTheBacklogAreRefusedAlone() {
+        start(scoped());
+        assertThat(flood("loud", "")).isEqualTo(LIMIT);
+        assertThat(IntStream.range(0, 3).map(n -> flood("loud" + n, ""))).containsExactly(23, 20, 18);
+        assertQuietIsServed(40);
+
+        leader.restart(scoped().build());
+        assertThat(((Payload.Aborted) leader.ask(null, new Send("loud1", "x", "")))
+                        .reply()
+                        .why())
+                .contains("about 20 effects")
+                .doesNotContain("loud", "161");
+        assertQuietIsServed(3);
+        leader.winNextTerm();
+        assertThat(sends("loud", "x", "")).isFalse();
+        assertQuietIsServed(3);
+    }
+
+    @Test
+    void bytesAreSharedAlike() {
+        start(scoped().limitingEffects(100_000, 50_000));
+        String text = "x".repeat(2_000);
+        assertThat(flood("loud", text)).isBetween(15, 30);
+        assertThat(flood("loud2", text)).isBetween(3, 8);
+        assertQuietIsServed(3);
+    }
+
+    @Test
+    void manySmallPartitionsEndAtThreeTimesTheLimit() {
+        start(scoped());
+        IntStream.range(0, 4 * LIMIT).forEach(n -> sends("loud" + n, "k", ""));
+        assertThat(leader.view().effects()).isBetween(2 * LIMIT, 3 * LIMIT);
+    }
+
+    @Test
+    void aNewLeaderCountsALargeBacklogInSlices() {
+        EntityBuilder<Integer> folds = scoped().limitingEffects(2_500, 1 << 30);
+        start(folds);
+        leader.hangs = PartitionedEffectsTest::isLoud;
+        IntStream.range(0, 2_500).forEach(n -> sends("loud", "k" + n % 20, ""));
+        leader.restart(folds.build());
+        assertQuietIsServed(3);
+        assertThat(((Payload.Aborted) leader.ask(null, new Send("loud", "x", "")))
+                        .reply()
+                        .why())
+                .contains("about 2,500 effects");
+    }
+
+    @Test
+    void aTimerWaitsOnlyForItsOwnPartition() {
+        start(scoped());
+        IntStream.range(0, 2 * LIMIT).forEach(n -> leader.ask(null, new Later("loud", "k" + n, "")));
+        leader.pass(20);
+        leader.ask(null, new Later("quiet", "k", ""));
+        leader.pass(20);
+        assertThat(leader.view().blocked().parked()).isEqualTo(LIMIT);
+        assertThat(leader.delivered).hasSize(1);
+        assertQuietIsServed(3);
+
+        // It parks timers for one key, and others because it has outgrown the reserve.
+        leader.delivered.clear();
+        leader.handler = mail -> down;
+        IntStream.range(0, 50).forEach(n -> leader.ask(null, new Later("quiet", n < 15 ? "k" : "k" + n, "")));
+        leader.pass(20);
+        assertThat(leader.view().blocked().parked()).isEqualTo(LIMIT + 27);
+        leader.handler = mail -> isLoud(mail) ? down : null;
+        leader.pass(2_500);
+        assertThat(leader.delivered).hasSize(50);
+        assertThat(leader.view().blocked().parked()).isEqualTo(LIMIT);
+    }
+
+    @Test
+    void attemptsThatHangLeaveRoomForOtherPartitions() {
+        start(scoped());
+        leader.hangs = PartitionedEffectsTest::isLoud;
+        flood("loud", "");
+        assertQuietIsServed(3);
+        leader.pass(2_500);
+        assertQuietIsServed(3);
+
+        leader.delivered.clear();
+        IntStream.range(0, 20).forEach(n -> sends("quiet", "k" + n, ""));
+        leader.pass(900);
+        assertThat(leader.delivered).hasSize(20);
+    }
+
+    @Test
+    void handlersThatBlockLeaveSlotsForOtherPartitions() {
+        start(scoped());
+        leader.hangs = PartitionedEffectsTest::isLoud;
+        leader.slots = 3;
+        flood("loud", "");
+        assertQuietIsServed(3);
+    }
+
+    @Test
+    void aSharedKeyIsReportedAndAScopedOneHoldsUpNobody() {
+        start(shared());
+        sends("loud", "other", "");
+        sends("loud", "1", "");
+        sends("loud", "1", "");
+        sends("quiet", "1", "");
+        leader.pass(100);
+        assertThat(leader.delivered).isEmpty();
+        assertThat(leader.view().delivering().longest().partitions()).containsExactly("loud", "quiet");
+
+        start(scoped());
+        sends("loud", "k0", "");
+        assertQuietIsServed(1);
+    }
+
+    @Test
+    void aPartitionKeepsItsOrderWhenTheOptionChanges() {
+        for (boolean turnsOn : List.of(true, false)) {
+            start(turnsOn ? shared() : scoped());
+            Mail first = new Mail("acme", "first");
+            leader.handler = mail -> mail.equals(first) ? down : null;
+            sends("acme", "1", "first");
+            leader.restart((turnsOn ? scoped() : shared()).build());
+            sends("bolt", "1", "other");
+            sends("acme", "1", "second");
+            leader.pass(200);
+            assertThat(leader.delivered).containsExactly(new Mail("bolt", "other"));
+
+            leader.handler = mail -> null;
+            leader.pass(2_100);
+            assertThat(leader.delivered).containsExactly(new Mail("bolt", "other"), first, new Mail("acme", "second"));
+        }
+    }
+
+    @Test
+    void theRoomForTimersThatAreSetAsideIsNotOnePartitions() {
+        leader = new LoneLeader(scoped().rejectingOnException().build(), FeatureLevel.LATEST, false);
+        leader.tasks.limitData(new HeapQuota() {
+            @Override
+            public long share() {
+                return 80_000;
+            }
+        });
+        for (int term = 0; term < 30; term++) {
+            leader.winNextTerm();
+            IntStream.range(0, 5).forEach(n -> leader.ask(null, new FailLater("loud", "")));
+            leader.pass(20);
+        }
+        var before = leader.view().blocked();
+        assertThat(before.dropped()).isPositive();
+
+        leader.ask(null, new FailLater("quiet", ""));
+        leader.pass(20);
+        assertThat(leader.view().blocked().setAside()).isEqualTo(before.setAside() + 1);
+    }
+}
