@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,8 @@ final class KitRun<S> {
     static final int FIRINGS_MAX = 100_000;
 
     static final LogTime START = LogTime.START.at(StateMachineTestKit.START.toEpochMilli());
+
+    private static final Source OTHER_SHARD = new Source.Dependency(new UUID(0, 1), 1);
 
     private final StateMachine<S> machine;
     private final ValueTable values;
@@ -96,7 +99,7 @@ final class KitRun<S> {
             caller = named.name() == null ? null : new Source.Caller(named.name());
         } else if (input instanceof KitInput.Receive receive) {
             replica.receivesAt(next);
-            submit(null, null, receive.command());
+            submit(OTHER_SHARD, null, receive.command());
         } else if (input instanceof KitInput.Pass pass) {
             fireUntil(pass.until().elapsedMillis());
             time = pass.until();

@@ -155,6 +155,49 @@ final class AtomicCommandsTest {
         }
     }
 
+    // sample try begins
+    record BookAny(String booking, List<String> choices) implements Command<Void> {}
+
+    static Applied<Booking, Void> bookAny(Booking booking, Rows rows, BookAny any, Meta meta) {
+        for (String seat : any.choices()) {
+            if (rows.tryCall(new Take(seat)).accepted()) {
+                return Applied.of(new Booking(List.of(seat)));
+            }
+        }
+        return Applied.of(booking).schedule("again", Duration.ofMinutes(1), any);
+    }
+    // sample try ends
+
+    record Forward(String booking, BookAny any) implements Command<Void> {}
+
+    private static ShardedTestKit<Entities<Booking>> shows(Rows.Fold<Booking, BookAny, Void> fold) {
+        var seats = Entities.startingFrom(new Seat(""), Take.class, Take::seat).on(Take.class, Seat::take);
+        var agents = Entities.startingFrom(0, Forward.class, Forward::booking)
+                .on(Forward.class, (count, forward, meta) -> Applied.of(count).emit("out", forward.any()));
+        var machine = Entities.startingFrom(new Booking(List.of()), BookAny.class, BookAny::booking)
+                .partitionedAt('/')
+                .calling(Take.class)
+                .emitting(BookAny.class)
+                .onRows(BookAny.class, fold)
+                .kind("seats", seats)
+                .kind("agents", agents)
+                .build();
+        return StateMachineTestKit.of(ShardedGroup.of("shows", machine, ShardSettings.ofShards(2)))
+                .given(new Take("gala/A"), new Forward("agent", new BookAny("gala/1", List.of("gala/A", "gala/B"))))
+                .deliverAll()
+                .passing(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void aSentCommandGoesOnAfterATriedCallAndIsKeptAfterAnother() {
+        assertThat(shows(AtomicCommandsTest::bookAny).states())
+                .anyMatch(state -> state.find("gala/1").equals(Optional.of(new Booking(List.of("gala/B")))));
+
+        assertThatThrownBy(() -> shows((booking, rows, any, meta) ->
+                        Applied.of(rows.call(new Take("gala/A")).accepted() ? booking : new Booking(any.choices()))))
+                .hasMessageContainingAll("BookAny", "set aside", "Rows.tryCall");
+    }
+
     record Resize(String key, int chars, List<String> others) implements Command<Void> {}
 
     @Test

@@ -1,5 +1,6 @@
 package io.murmuration.machine;
 
+import io.murmuration.machine.internal.UnreadAnswers;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -43,28 +44,62 @@ public record Answer<R>(
         UNKNOWN
     }
 
+    /** {@return what the receiver did} */
+    @Override
+    public Outcome outcome() {
+        noteRead();
+        return outcome;
+    }
+
+    /** {@return the reply of an accepted command, or null} */
+    @Override
+    public @Nullable R reply() {
+        noteRead();
+        return reply;
+    }
+
+    /** {@return the value of a typed rejection, or null} */
+    @Override
+    public @Nullable Object rejection() {
+        noteRead();
+        return rejection;
+    }
+
+    /** {@return whether the framework has refused the command} */
+    @Override
+    public boolean refused() {
+        noteRead();
+        return refused;
+    }
+
+    private void noteRead() {
+        if (outcome == Outcome.REJECTED) {
+            UnreadAnswers.remove(this);
+        }
+    }
+
     /** {@return whether the receiver is known to have accepted the command} */
     public boolean accepted() {
-        return outcome == Outcome.ACCEPTED;
+        return outcome() == Outcome.ACCEPTED;
     }
 
     @Override
     public boolean equals(Object other) {
         return other instanceof Answer<?> that
-                && outcome == that.outcome
+                && outcome() == that.outcome()
                 && Objects.equals(reply, that.reply)
                 && Objects.equals(rejection, that.rejection);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(outcome, reply, rejection);
+        return Objects.hash(outcome(), reply, rejection);
     }
 
     /** A fold may have stored this text, so it never changes. */
     @Override
     public String toString() {
-        return "Answer[outcome=" + outcome + ", reply=" + reply + ", rejection=" + rejection + "]";
+        return "Answer[outcome=" + outcome() + ", reply=" + reply + ", rejection=" + rejection + "]";
     }
 
     /**

@@ -6,6 +6,7 @@ import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.EntityRows;
 import io.murmuration.machine.internal.EntityRows.OnRejection;
 import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.HandledRejections;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Kind;
@@ -29,6 +30,9 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
     @Override
     public Applied<Entities<E>, R> apply(Entities<E> entities, C command, Meta meta) {
         EntityState<E> state = (EntityState<E>) entities;
+        if (FoldRules.of(state.table()).refusal() != null) {
+            return HandledRejections.keep(entities, (Command<?>) Objects.requireNonNull(command), meta);
+        }
         String key = state.schema().keyOf(Objects.requireNonNull(command));
         if (key == null) {
             return FoldWarnings.refused(state, command, InvalidKeys.OF_ENTITY);
@@ -44,14 +48,15 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
         return step.hasInvalidKey() ? step.refuse() : step.settle().store(null);
     }
 
-    /**
-     * Applies a command that another fold has called. A rejection changes nothing, and ends that fold's command too.
-     */
+    /** Applies a command that another fold has called. A rejection changes nothing. */
     @Override
     @SuppressWarnings("unchecked") // a fold only receives its own commands and entities
     public Applied<?, ?> call(EntityState<?> state, Kind kind, String key, Object command, Meta meta, Calls caller) {
         Step step = new Step((EntityState<E>) state, kind, key, (C) command, meta, caller);
         step.run(step.stored);
+        if (step.hasHandledRejection()) {
+            caller.handledByCalled();
+        }
         Applied<?, ?> result;
         if (step.hasInvalidKey()) {
             result = step.refuse();
@@ -126,6 +131,18 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
             before = given;
             folded = result;
             aborted = !called && rows.calledCommands() == null ? null : rejectionOfAll(rows, result, command, key);
+            if (!called && hasHandledRejection() && FoldRules.of(state.table()).unattended()) {
+                throw HandledRejections.refusal(
+                        FoldWarnings.nameOf(command),
+                        key,
+                        Objects.requireNonNull(aborted).reason());
+            }
+        }
+
+        /** Whether the fold has accepted its command, although it or a called fold has read a rejection. */
+        boolean hasHandledRejection() {
+            Calls calls = rows.calledCommands();
+            return calls != null && calls.isHandled() && result().reason() == null;
         }
 
         private Applied<E, R> result() {
@@ -238,7 +255,9 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
         }
         if (rows.onRejection() == OnRejection.KEEP || (ignored != null && command instanceof Response<?, ?>)) {
             FoldWarnings.allDiscarded(rows.table(), command, key);
-        } else if (calls != null && (ignored != null || !result.actions().isEmpty())) {
+        } else if (calls != null
+                && !calls.isTried()
+                && (ignored != null || !result.actions().isEmpty())) {
             FoldWarnings.allDiscardedUnlessAnswered(rows.table(), command, key);
         }
         if (ignored == null) {

@@ -57,7 +57,7 @@ final class FoldWarnings {
         }
     }
 
-    private static String nameOf(Object command) {
+    static String nameOf(Object command) {
         if (command instanceof Response<?, ?> response) {
             return "the answer to " + response.commandType().getSimpleName();
         }

@@ -67,6 +67,10 @@ public interface Rows {
      * effect or event of any of them is kept. The client gets the outermost rejection, even if this fold ignores the
      * answer. If the called fold throws, so does this one, even if it catches the exception.
      *
+     * <p>To go on after a rejection, use {@link #tryCall}. If the fold of a timer, a sent command, an answer or an
+     * effect's result reads a rejected answer of this method and still accepts its own command, that command is set
+     * aside for an operator, from feature level 8.
+     *
      * @param command a command that was declared with {@link EntityBuilder#calling}, for an entity whose fold is not
      *     running
      * @param <R> the type of the reply
@@ -74,6 +78,23 @@ public interface Rows {
      * @since 0.5.0
      */
     default <R> Answer<R> call(Command<R> command) {
+        throw new UnsupportedOperationException("These rows cannot reach other entities.");
+    }
+
+    /**
+     * Like {@link #call}, but a rejection undoes only this call, with all that it has called. This fold goes on from
+     * the state before it. An invalid key is such a rejection too.
+     *
+     * <p>Nothing else differs. An exception, an exceeded limit or a call into another partition fails the whole
+     * command. A call that was undone still counts toward the limits, and keeps its {@link Meta#step}. If this fold
+     * then rejects its own command, nothing of the entry is kept.
+     *
+     * @param command a command as for {@link #call}
+     * @param <R> the type of the reply
+     * @return the reply or the rejection
+     * @since 0.6.0
+     */
+    default <R> Answer<R> tryCall(Command<R> command) {
         throw new UnsupportedOperationException("These rows cannot reach other entities.");
     }
 

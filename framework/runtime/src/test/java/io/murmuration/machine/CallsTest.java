@@ -96,6 +96,52 @@ final class CallsTest {
     }
 
     @Test
+    void aRejectedTriedCallUndoesOnlyItself() {
+        script.run(calling(NOTHING, new Run("gone", BUSY)));
+        Run work = new Run("b", calling(BUSY, new Run("gone", DELETE), new Other("new", ASK)));
+        Applied<?, ?> result = script.run((entity, rows) -> {
+            rows.put(NUMBERS, "early", 7);
+            assertThat(rows.tryCall(new Run("b", BUSY)).accepted()).isTrue();
+            assertThat(rows.tryCall(new Run("c", calling(rejecting("own"), work)))
+                            .accepted())
+                    .isFalse();
+            assertThat(rows.tryCall(new Run("c", calling(BUSY, work, new Run("d", rejecting("below")))))
+                            .accepted())
+                    .isFalse();
+            assertThat(rows.tryCall(idle("")).refused()).isTrue();
+            rows.call(new Run("b", BUSY));
+            return Applied.of(5L);
+        });
+
+        assertThat(result.reason()).isNull();
+        assertThat(result.actions()).map(Action::key).containsExactly("b", "b");
+        assertThat(script.state.page(KeyRange.all()).entries())
+                .map(entry -> entry.key() + entry.entity())
+                .containsExactly("a5", "b2", "gone1");
+        assertThat(script.state.rows(VALUE.all()).values()).containsExactly(1, 2, 7);
+        assertThat(script.state.kind("others", Long.class).find("new")).isEmpty();
+        assertThat(script.metas).map(Meta::id).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aTriedCallCountsTowardTheLimitsAndCannotHideAFailure() {
+        assertRefused("at most 100", (entity, rows) -> {
+            IntStream.range(0, 101).forEach(each -> rows.tryCall(new Run("b", rejecting("no"))));
+            return Applied.of(entity);
+        });
+        assertRefused("on purpose", (entity, rows) -> {
+            assertThatThrownBy(() -> rows.tryCall(new Run("b", (other, theirs) -> {
+                throw new IllegalStateException("on purpose");
+            })));
+            return Applied.of(entity);
+        });
+        assertRejected("own", (entity, rows) -> {
+            rows.tryCall(new Run("b", BUSY));
+            return rejecting("own").apply(entity, rows);
+        });
+    }
+
+    @Test
     void aRejectionAnywhereDiscardsEverything() {
         script.run(calling(BUSY, new Run("b", BUSY), new Run("gone", BUSY)));
         Run work = new Run("b", calling(BUSY, new Run("gone", DELETE), new Other("new", ASK)));

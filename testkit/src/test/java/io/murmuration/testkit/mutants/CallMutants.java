@@ -7,6 +7,8 @@ final class CallMutants {
     private static final String SOURCE = "atomic commands";
     private static final String CALLS = "io.murmuration.machine.CallsTest#";
 
+    private static final String KEPT = "io.murmuration.testkit.replay.HandledRejectionsTest#";
+
     private CallMutants() {}
 
     static List<Mutant> all() {
@@ -17,6 +19,15 @@ final class CallMutants {
                 Mutant.of("rejection keeps earlier calls", SOURCE, "a rejected booking holds seats")
                         .patch("machine/EntityFold.java", "rows.rollBackTo(state);", "")
                         .caughtByUnitTest(CALLS + "aRejectionAnywhereDiscardsEverything"),
+                Mutant.of("tried call rejects its caller", SOURCE, "a refund is discarded")
+                        .patch("machine/internal/Calls.java", "if (tried) {", "if (false) {")
+                        .caughtByUnitTest(CALLS + "aRejectedTriedCallUndoesOnlyItself"),
+                Mutant.of("handled rejection is final", SOURCE, "a payment is in no account")
+                        .patch("machine/Answer.java", "UnreadAnswers.remove(this);", "")
+                        .caughtByUnitTest(KEPT + "aSecondCopyFromAnotherShardIsADuplicate"),
+                Mutant.of("called fold handles a rejection unnoticed", SOURCE, "a subscription ends")
+                        .patch("machine/EntityFold.java", "caller.handledByCalled();", "")
+                        .caughtByUnitTest(KEPT + "aCalledFoldThatGoesOnKeepsTheWorkUnlessItsCallWasTried"),
                 Mutant.of("call reaches a running fold", SOURCE, "that fold overwrites the change")
                         .patch("machine/internal/Calls.java", "running = running.rows.caller", "running = null")
                         .caughtByUnitTest(CALLS + "noCallReachesARunningFold"),

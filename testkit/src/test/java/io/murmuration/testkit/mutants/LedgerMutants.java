@@ -21,6 +21,14 @@ final class LedgerMutants {
                         .patch(FOLD, "null : calls.rejection()", "null : null")
                         .withFaults(SERVICE)
                         .caughtBy("ATOMIC"),
+                Mutant.of("ledger reuses the step of a tried leg", SOURCE, "two folds get one id")
+                        .patch("machine/internal/Calls.java", "if (tried) {", "if (tried) { root.steps--;")
+                        .withFaults(GROUP)
+                        .caughtBy("ATOMIC"),
+                Mutant.of("ledger shard gives up after a tried leg", SOURCE, "a valid transfer is rejected")
+                        .patch("machine/internal/Calls.java", "if (tried) {", "if (false) {")
+                        .withFaults(SERVICE)
+                        .caughtBy("ATOMIC"),
                 Mutant.of("ledger timer under the calling kind", SOURCE, "an account cannot cancel its timer")
                         .patch(
                                 FOLD,

@@ -65,6 +65,9 @@ final class FailureOutcomesTest {
         try {
             provoke(leader, cause, origin);
             outcome = observed(leader, origin);
+            if (cause == FailureCause.REJECTION_HANDLED && isToldOfRejection(leader, origin)) {
+                outcome = RefusalOutcome.EXEMPT;
+            }
         } catch (FoldFailed stopped) {
             outcome = RefusalOutcome.STOPS;
         }
@@ -106,6 +109,9 @@ final class FailureOutcomesTest {
         if (sharded) {
             traits.add(Trait.SHARD);
         }
+        if (cause == FailureCause.REJECTION_HANDLED) {
+            traits.add(Trait.CALLS);
+        }
         if (cause == FailureCause.UNHANDLED || cause == FailureCause.FOLD_FAILED) {
             traits.add(Trait.STRICT);
         }
@@ -137,6 +143,7 @@ final class FailureOutcomesTest {
             case REPLY_TOO_LARGE -> "reply *132000";
             case INVALID_ROWS -> "put , ";
             case INVALID_KEY -> "send , ";
+            case REJECTION_HANDLED -> "call b/c > reject";
             case FOLD_THREW, FOLD_FAILED, UNHANDLED -> "throw";
         };
     }
@@ -209,6 +216,15 @@ final class FailureOutcomesTest {
 
     private static void call(LeaderScript leader, FailureCause cause) {
         leader.runOnce(new Do("b", ADD + instructionFor(cause)), "k".repeat(250));
+    }
+
+    private static boolean isToldOfRejection(LeaderScript leader, Origin origin) {
+        ManagedState pending = leader.replica.pending();
+        return pending.timers().isEmpty()
+                && pending.effects().isEmpty()
+                && (origin == Origin.CALLER
+                        ? leader.lastReply instanceof Reply.Declined
+                        : origin == Origin.REQUEST && leader.noteOf("a").startsWith("REJECTED"));
     }
 
     private static RefusalOutcome observed(LeaderScript leader, Origin origin) {

@@ -151,6 +151,11 @@ final class LeaderScript {
         return ((Programs.Box) EntityState.in(replica.state()).findOrInitial(key)).value();
     }
 
+    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+    String noteOf(String key) {
+        return ((Programs.Box) EntityState.in(replica.state()).findOrInitial(key)).note();
+    }
+
     List<String> warnings() {
         return replica.logged.stream()
                 .map(event -> MessageFormatter.basicArrayFormat(event.getMessage(), event.getArgumentArray()))

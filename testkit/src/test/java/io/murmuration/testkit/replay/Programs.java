@@ -136,6 +136,12 @@ final class Programs {
             case "caller" -> with(result, state.plus(0, meta.caller().orElse("none")), result.reply());
             case "call" ->
                 with(result, state, rows.call(new Do(name, next.program())).reply());
+            case "try" ->
+                with(result, state, rows.tryCall(new Do(name, next.program())).reply());
+            case "call-unread" -> {
+                rows.call(new Do(name, next.program()));
+                yield result;
+            }
             case "call-other" ->
                 with(result, state, rows.call(new Other(name, next.program())).reply());
             case "overflow" -> throw new StackOverflowError();

@@ -37,6 +37,14 @@ public final class Calls {
     private @Nullable Applied<?, ?> rejection;
     private boolean hasCommands;
 
+    /** The rejected answers of {@code Rows.call}, until the fold ends. */
+    private final List<Answer<?>> rejected = new ArrayList<>(0);
+
+    private boolean handled;
+
+    /** Whether the latest call is a tried one. */
+    private boolean trying;
+
     // Only the root counts these.
     private int steps;
 
@@ -70,7 +78,30 @@ public final class Calls {
         return hasCommands;
     }
 
-    /** The first rejection of a called command, or null. */
+    /** Notes whether the fold has read a rejection. */
+    void endFold() {
+        for (Answer<?> answer : rejected) {
+            handled |= !UnreadAnswers.remove(answer);
+        }
+        rejected.clear();
+    }
+
+    /** Whether the ended fold has read a rejection, or has called a fold that went on after reading one. */
+    public boolean isHandled() {
+        return handled;
+    }
+
+    /** The fold that is being called has gone on after reading a rejection. */
+    public void handledByCalled() {
+        handled |= !trying;
+    }
+
+    /** Whether this fold runs within a tried call. */
+    public boolean isTried() {
+        return rows.caller != null && (rows.caller.trying || rows.caller.isTried());
+    }
+
+    /** The first rejection of a called command that was not tried, or null. */
     public @Nullable Applied<?, ?> rejection() {
         return rejection;
     }
@@ -83,7 +114,7 @@ public final class Calls {
     }
 
     @SuppressWarnings("unchecked") // the builder has checked the type of the reply
-    <R> Answer<R> call(Command<R> command) {
+    <R> Answer<R> call(Command<R> command, boolean tried) {
         CallTargets.Fold fold = rows.kinds.targets().foldOf(Objects.requireNonNull(command, "A call needs a command."));
         Meta meta = rows.meta;
         if (meta == null) {
@@ -97,6 +128,8 @@ public final class Calls {
                     ". Split the work into several steps.");
         }
         hasCommands = true;
+        trying = tried;
+        int garbageBefore = root.garbage.size();
         EntityState<?> state = rows.state();
         String key = state.schema().keyOf(command);
         Applied<?, ?> result;
@@ -109,8 +142,16 @@ public final class Calls {
             result = fold.call(state, kind, key, command, atStep(meta, root.steps), this);
         }
         if (result.reason() != null) {
-            rejection = rejection == null ? result : rejection;
-            return new Answer<>(Answer.Outcome.REJECTED, null, result.rejection(), InvalidKeys.isRefusal(result));
+            Answer<R> answer =
+                    new Answer<>(Answer.Outcome.REJECTED, null, result.rejection(), InvalidKeys.isRefusal(result));
+            if (tried) {
+                root.garbage.subList(garbageBefore, root.garbage.size()).clear();
+            } else {
+                rejection = rejection == null ? result : rejection;
+                rejected.add(answer);
+                UnreadAnswers.add(answer);
+            }
+            return answer;
         }
         rows.continueFrom((EntityState<?>) result.state());
         actions.addAll(result.actions());

@@ -134,7 +134,12 @@ public final class EntityRows implements Rows {
 
     @Override
     public <R> Answer<R> call(Command<R> command) {
-        return guarded(() -> calls().call(command));
+        return guarded(() -> calls().call(command, false));
+    }
+
+    @Override
+    public <R> Answer<R> tryCall(Command<R> command) {
+        return guarded(() -> calls().call(command, true));
     }
 
     @Override
@@ -150,6 +155,9 @@ public final class EntityRows implements Rows {
     /** The fold has returned or thrown, so it may no longer use these rows. Throws their first failure. */
     public void endFold() {
         thread = null;
+        if (calls != null) {
+            calls.endFold();
+        }
         requireIntact();
     }
 

@@ -13,6 +13,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.LoggedWrapper;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.spi.EntityState;
@@ -36,6 +37,7 @@ public final class Evaluator<S> {
     private final Codec codec;
     private final ReplyEncoder replies;
     private final boolean observed;
+    private final boolean hasCalls;
     private @Nullable FoldFailed observerFailure;
     private FoldMonitor monitor = FoldMonitor.NONE;
     private boolean dryRuns;
@@ -54,6 +56,13 @@ public final class Evaluator<S> {
         this.codec = blueprint.codec();
         this.replies = new ReplyEncoder(machine, codec);
         this.observed = !machine.equals(machine.spi().unobserved());
+        this.hasCalls = hasCalls(machine);
+    }
+
+    @SuppressWarnings("deprecation") // EntityState is deprecated for users only
+    private static boolean hasCalls(StateMachine<?> machine) {
+        EntityState<?> entities = EntityState.in(machine.initial());
+        return entities != null && Kinds.of(entities.schema()).hasCalls();
     }
 
     /** Reports each fold from now on. */
@@ -97,7 +106,9 @@ public final class Evaluator<S> {
         Meta meta = metaOf(next);
         Command<?> command = decode(encoded, meta);
         monitor.folds(next, command, dryRuns);
-        Applied<S, ?> result = fold(command, meta, rules, dryRuns || state.logsResults());
+        boolean unattended = dryRuns && hasCalls && state.rules().keepsHandledWork() && next.isUnattended(command);
+        Applied<S, ?> result =
+                fold(command, meta, unattended ? rules.withoutReceiver() : rules, dryRuns || state.logsResults());
         // A logged result is the same on all replicas, so they compare no digests of its values.
         OutcomeChain chain = state.logsResults() ? null : state.outcomes();
         Object after = Objects.requireNonNull(result.state());

@@ -121,6 +121,11 @@ public record LevelRules(int level, boolean standalone) {
         return level >= FeatureLevel.BOUNDED_REPLIES;
     }
 
+    /** Whether work without a caller is set aside if its fold goes on after reading the rejection of a call. */
+    boolean keepsHandledWork() {
+        return level >= FeatureLevel.BOUNDED_REPLIES;
+    }
+
     FoldRules ofFolds() {
         return new FoldRules(foldsAt(FeatureLevel.CHECKED_REPLAY), true, foldsAt(FeatureLevel.LOGGED_RESULTS));
     }

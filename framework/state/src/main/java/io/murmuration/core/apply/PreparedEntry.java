@@ -12,6 +12,9 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.machine.internal.Request;
+import io.murmuration.machine.internal.RequestOrAnswer;
+import io.murmuration.machine.spi.Relayed;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +93,19 @@ public record PreparedEntry(
 
     public long index() {
         return entry.index();
+    }
+
+    /** Whether its decoded command is a timer, an effect's result, a sent command or an answer. */
+    boolean isUnattended(Object decoded) {
+        Object own = decoded instanceof Relayed<?> relayed ? relayed.command() : decoded;
+        if (command == null
+                || (own instanceof RequestOrAnswer.Traced traced ? traced.command() : own) instanceof Request<?>) {
+            return false;
+        }
+        // The test kit delivers a command from another shard without its envelope.
+        return !(payload instanceof Payload.Proposed proposed)
+                || decoded instanceof Relayed<?>
+                || SourcedCommand.hasDependency(proposed.command());
     }
 
     Optional<String> caller() {

@@ -20,8 +20,8 @@ final class SystemCommands {
             case PROJECTION -> projection(intervention.target(), state, next);
             case PURGE -> state.expiry().purge(now);
             case REBUILD_INDEX -> SchemaEntries.rebuild(intervention.target(), state, next);
-            case RETRY_TIMER -> timer(intervention.target(), false, tables);
-            case DISCARD_TIMER -> timer(intervention.target(), true, tables);
+            case RETRY_TIMER -> timer(intervention.target(), false, state, now);
+            case DISCARD_TIMER -> timer(intervention.target(), true, state, now);
             case RETRY_TIMERS -> retryAll(tables, now);
             case RETRY_EFFECT -> effect(intervention.target(), false, tables, now);
             case DISCARD_EFFECT -> effect(intervention.target(), true, tables, now);
@@ -48,7 +48,8 @@ final class SystemCommands {
                                 next.time().elapsedMillis());
     }
 
-    private static Reply timer(String name, boolean discard, ManagedTables tables) {
+    private static Reply timer(String name, boolean discard, AppliedState<?> state, LogTime now) {
+        ManagedTables tables = state.managed();
         Timers timers = tables.timers;
         ManagedState.Timer timer = timers.named(name);
         if (timer == null) {
@@ -61,6 +62,9 @@ final class SystemCommands {
         }
         if (discard) {
             timers.cancel(timer.key());
+            if (state.rules().keepsHandledWork()) {
+                DiscardedRequests.discarded(timer, timers, now);
+            }
         } else if (timer.hold() instanceof ManagedState.SetAside) {
             timers.hold(timer, null);
             tables.retriedUntilMillis = Math.max(tables.retriedUntilMillis, timer.dueMillis());

@@ -675,7 +675,9 @@ final class ManagedLog {
 
     private boolean throwsInAny(Entry entry, Command<?> command) {
         Meta meta = RecordedCallers.of(entry, time.meta(entry.index(), entry.term(), id, model.version));
-        Object before = group.hasRows() ? RuledCells.of(state, new FoldRules(true, true, keepsWork())) : state;
+        FoldRules rules = new FoldRules(true, true, keepsWork());
+        boolean unattended = featureLevel >= FeatureLevel.BOUNDED_REPLIES && entry.payload() instanceof Payload.Held;
+        Object before = group.hasRows() ? RuledCells.of(state, unattended ? rules.withoutReceiver() : rules) : state;
         return group.releases().stream().anyMatch(release -> throwsIn(release, before, command, meta));
     }
 

@@ -89,8 +89,11 @@ final class Ledger {
     /** Deletes an account, and leaves its balance to the escrow account. */
     record Close(String account) implements Leg {}
 
-    /** Replies with the tenant's trial balance after each leg. A careless one ignores a rejected leg. */
-    record Transfer(String journal, List<Leg> legs, boolean careless)
+    /**
+     * Replies with the tenant's trial balance after each leg. A careless one ignores a rejected leg. The {@code tried}
+     * legs come first, are balanced in themselves, and are left out if they are rejected.
+     */
+    record Transfer(String journal, List<Leg> tried, List<Leg> legs, boolean careless)
             implements Command<List<Integer>>, Rejects<Declined> {}
 
     record Balance(String account) implements Query<Integer> {}
@@ -198,6 +201,7 @@ final class Ledger {
         Journal next = new Journal(journal.transfers() + 1);
         String tenant = tenantOf(transfer.journal());
         List<Integer> trials = new ArrayList<>();
+        transfer.tried().forEach(rows::tryCall);
         for (Leg leg : transfer.legs()) {
             if (!rows.call(leg).accepted()) {
                 return transfer.careless()

@@ -150,6 +150,7 @@ final class LedgerModel {
     private List<Integer> transfer(Transfer transfer) {
         String tenant = tenantOf(transfer.journal());
         List<Integer> trials = new ArrayList<>();
+        transfer.tried().forEach(this::attempt);
         for (Leg leg : transfer.legs()) {
             if (declined == null) {
                 refused |= !tenantOf(leg.account()).equals(tenant);
@@ -163,6 +164,23 @@ final class LedgerModel {
         transfers.merge(transfer.journal(), 1, Integer::sum);
         actions.add(new Action.Publish(transfer.journal(), new Posting(0, caller, 0)));
         return trials;
+    }
+
+    /** A rejected leg leaves nothing behind but the steps that it has used. */
+    private void attempt(Leg leg) {
+        Map<String, Account> accountsBefore = new TreeMap<>(accounts);
+        Map<String, Map<String, Posting>> postingsBefore = new TreeMap<>();
+        postings.forEach((key, rows) -> postingsBefore.put(key, new TreeMap<>(rows)));
+        int actionsBefore = actions.size();
+        leg(leg, ++steps);
+        if (declined != null) {
+            declined = null;
+            accounts.clear();
+            accounts.putAll(accountsBefore);
+            postings.clear();
+            postings.putAll(postingsBefore);
+            actions.subList(actionsBefore, actions.size()).clear();
+        }
     }
 
     private void leg(Leg leg, int step) {

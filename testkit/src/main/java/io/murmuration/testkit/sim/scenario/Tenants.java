@@ -108,7 +108,19 @@ public final class Tenants implements Workload {
                     case 3 -> new Post(account(random, tenant), 1 - sum, false);
                     default -> new Post(account(random, tenant), -sum, false);
                 });
-        return new Transfer(tenant + (random.nextBoolean() ? "/x" : "/j"), List.copyOf(legs), random.nextBoolean());
+        List<Leg> tried = new ArrayList<>();
+        while (tried.size() < 3 && random.nextInt(3) == 0) {
+            // The hold exceeds most overdrafts, after its call has credited the escrow account.
+            tried.add(
+                    random.nextBoolean()
+                            ? balanced(random, tenant)
+                            : new Hold(account(random, tenant), 2 * Ledger.OVERDRAFT, 50));
+        }
+        return new Transfer(
+                tenant + (random.nextBoolean() ? "/x" : "/j"),
+                List.copyOf(tried),
+                List.copyOf(legs),
+                random.nextBoolean());
     }
 
     private Leg balanced(RandomGenerator random, String tenant) {

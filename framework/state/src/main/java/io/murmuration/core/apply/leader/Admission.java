@@ -13,6 +13,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.HandledRejections;
 import io.murmuration.machine.internal.IndexNotReady;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.RefusalCause;
@@ -231,6 +232,13 @@ final class Admission {
             return new Refusal(FailureCause.NO_MEMORY, GrowthCheck.REFUSAL + thrown.getMessage())
                     .awaiting(noRoom.awaited());
         }
+        if (thrown != null && HandledRejections.isCauseOf(thrown)) {
+            String full = mayKeep(next) ? "" : "Too much work is set aside to add this, so retry or discard that. ";
+            return new Refusal(
+                    FailureCause.REJECTION_HANDLED,
+                    full + Printable.of(String.valueOf(thrown.getMessage()), REASON_CHARS_MAX),
+                    failure);
+        }
         boolean handled = (blueprint.machine().options().rejectsOnException() && !(thrown instanceof OutOfMemoryError))
                 || thrown instanceof EntityRefused;
         String unreadable = (handled || state.logsResults())
@@ -273,7 +281,20 @@ final class Admission {
         return refusal.cause().isOfSize() && Origin.of(next, sent, blueprint.codec()) == Origin.REQUEST;
     }
 
+    /** Whether the entry is a command from another shard that should become a timer, so that it can be set aside. */
+    boolean keepsAsTimer(PreparedEntry next, Refusal refusal) {
+        return refusal.cause() == FailureCause.REJECTION_HANDLED && isProposed(next) && mayKeep(next);
+    }
+
+    /** A timer is stored already, so setting it aside adds no item. */
+    private boolean mayKeep(PreparedEntry next) {
+        return next.timer() != null || growth.maySetAside(state);
+    }
+
     RefusalOutcome outcomeOf(PreparedEntry next, Refusal refusal) {
+        if (refusal.cause() == FailureCause.REJECTION_HANDLED && (isProposed(next) || !mayKeep(next))) {
+            return RefusalOutcome.RETRIED;
+        }
         RefusalOutcome outcome = refusal.cause().outcomeFor(Origin.of(next, sent, blueprint.codec()), state.rules());
         if (outcome == RefusalOutcome.REFUSED && refusal.cause().isOfSize()) {
             return RefusalOutcome.RETRIED; // No results are logged, or even the refusal is too large to send.

@@ -1,0 +1,153 @@
+package io.murmuration.testkit.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.SystemCommand.Kind;
+import io.murmuration.testkit.replay.Application.Trait;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Work without a caller is kept if its fold reads the rejection of a call and goes on. */
+final class HandledRejectionsTest {
+    private static final String HANDLES = "add 1, call b/c > reject";
+    private static final Application GROUP = new Application(Set.of(Trait.TABLES, Trait.CALLS));
+    private static final Application SHARD = new Application(Set.of(Trait.TABLES, Trait.CALLS, Trait.SHARD));
+
+    private static LeaderScript leader(boolean sharded, int level) {
+        Application application = sharded ? SHARD : GROUP;
+        application.removed = "";
+        return new LeaderScript(application, level, false);
+    }
+
+    /** Runs a program on {@code b} as a timer, an effect's result, a sent command and an answer. */
+    private static void runWithoutCaller(LeaderScript leader, String program) {
+        leader.run("b", "timer t 0 > " + program, "emit q > " + program);
+        leader.run("a", "send b > " + program);
+        leader.run("b", "request a > answer > " + program);
+    }
+
+    private static List<ManagedState.Timer> timers(LeaderScript leader) {
+        return leader.replica.pending().timers();
+    }
+
+    private static void deployFixAndRetry(LeaderScript leader) {
+        leader.application.removed = "reject";
+        leader.intervene(Kind.RETRY_TIMERS, "");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keptWorkHoldsUpNothingAndIsAppliedOnce(boolean sharded) {
+        LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
+        runWithoutCaller(leader, HANDLES);
+        leader.run("a", "send b > add 100");
+        leader.run("b", "emit q > add 100", "request a > answer > add 100");
+        assertThat(leader.valueOf("b")).isEqualTo(300);
+
+        leader.intervene(Kind.RETRY_TIMERS, "");
+        leader.elect();
+        assertThat(timers(leader))
+                .hasSize(4)
+                .allMatch(timer -> timer.hold() instanceof ManagedState.SetAside aside
+                        && aside.why().contains("Rows.tryCall"));
+        assertThat(leader.replica.pending().effects()).isEmpty();
+
+        deployFixAndRetry(leader);
+        assertThat(leader.valueOf("b")).isEqualTo(304);
+        assertThat(timers(leader)).isEmpty();
+    }
+
+    @Test
+    void aSecondCopyFromAnotherShardIsADuplicate() {
+        LeaderScript leader = leader(true, FeatureLevel.LATEST);
+        leader.run("a", "send b > " + HANDLES);
+        Payload.Proposed received = leader.log.entries.stream()
+                .map(Entry::payload)
+                .map(Payload::unevaluated)
+                .filter(payload -> payload instanceof Payload.Proposed proposed
+                        && proposed.command().manifest().contains("Envelope"))
+                .map(Payload.Proposed.class::cast)
+                .findFirst()
+                .orElseThrow();
+        leader.submit(leader.proposed(received.command()));
+        deployFixAndRetry(leader);
+        leader.submit(leader.proposed(received.command()));
+
+        assertThat(leader.valueOf("b")).isEqualTo(1);
+        assertThat(timers(leader)).isEmpty();
+    }
+
+    @Test
+    void aCalledFoldThatGoesOnKeepsTheWorkUnlessItsCallWasTried() {
+        LeaderScript leader = leader(false, FeatureLevel.LATEST);
+        leader.run("b", "timer t 0 > add 1, try b/d > " + HANDLES);
+        assertThat(timers(leader)).isEmpty();
+        leader.run("b", "timer t 0 > add 1, call-unread b/d > " + HANDLES);
+
+        assertThat(timers(leader)).hasSize(1);
+        assertThat(leader.valueOf("b")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void otherRejectionsAreFinal(boolean sharded) {
+        LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
+        runWithoutCaller(leader, "add 1, call-unread b/c > reject");
+        runWithoutCaller(leader, "add 1, call b/c, reject > reject");
+        leader.run("a", "request b > " + HANDLES);
+        leader.run("b", HANDLES);
+        assertThat(leader.valueOf("b")).isZero();
+        assertThat(leader.noteOf("a")).startsWith("REJECTED");
+
+        runWithoutCaller(leader, "add 1, try b/c > add 1, reject");
+        assertThat(leader.valueOf("b")).isEqualTo(4);
+        assertThat(leader.valueOf("b/c")).isZero();
+        assertThat(timers(leader)).isEmpty();
+        assertThat(leader.replica.pending().effects()).isEmpty();
+    }
+
+    @Test
+    void belowLevel8NothingIsKept() {
+        LeaderScript leader = leader(true, FeatureLevel.LOGGED_RESULTS);
+        runWithoutCaller(leader, HANDLES);
+
+        assertThat(timers(leader)).isEmpty();
+        assertThat(leader.replica.pending().effects()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theSenderOfADiscardedAnswerLearnsThatItsOutcomeIsUnknown(boolean sharded) {
+        LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
+        leader.run("b", "request a > answer > " + HANDLES);
+        leader.application.removed = "answer > ";
+        leader.intervene(Kind.DISCARD_TIMER, leader.firstTimer());
+
+        assertThat(leader.noteOf("b")).startsWith("UNKNOWN");
+        assertThat(timers(leader)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void pastTheBoundWorkWaitsInTheBacklog(boolean sharded) {
+        LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
+        IntStream.range(0, 20).forEach(each -> leader.run("a", "send b > " + HANDLES));
+        leader.fillHeap(0); // lowers the bound below what is kept
+        leader.run("a", "send b > " + HANDLES);
+        leader.run("b", "timer t 0 > " + HANDLES);
+        assertThat(timers(leader)).hasSize(21);
+        assertThat(leader.replica.pending().effects()).hasSize(1);
+
+        deployFixAndRetry(leader);
+        leader.endBackoffs();
+        assertThat(leader.valueOf("b")).isEqualTo(22);
+    }
+}
