@@ -8,6 +8,8 @@ import io.murmuration.machine.Entities;
 import io.murmuration.machine.EntityBuilder;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Page;
+import io.murmuration.machine.Rows;
+import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.time.Duration;
@@ -110,6 +112,40 @@ final class SimulatedCallsTest {
 
             assertThat(replies()).contains("t0/clerk", "t1/clerk").doesNotContain("");
             assertThat(calls).anyMatch(call -> String.valueOf(call.reason()).contains("still running"));
+        }
+    }
+
+    /** Each transfer has a timer, a sent command and an answer whose folds go on after a rejected call. */
+    private static StateMachine<Entities<Integer>> handlingRejections() {
+        return Entities.startingFrom(0, Change.class, Change::account)
+                .partitionedAt('/')
+                .calling(Credit.class)
+                .emitting(Remind.class)
+                .on(
+                        Transfer.class,
+                        (count, transfer, meta) -> Applied.of(count, "")
+                                .schedule("remind", Duration.ofMillis(300), new Remind(transfer.account()))
+                                .emit("sent", new Remind("u" + transfer.to()))
+                                .request("asked", new Credit(transfer.to())))
+                .on(Credit.class, (count, credit, meta) -> Applied.rejected(count, "The account is closed."))
+                .onRows(Remind.class, (count, rows, remind, meta) -> goingOn(count, rows, remind.account()))
+                .onAnswer(Credit.class, (count, rows, credit, answer, meta) -> goingOn(count, rows, credit.account()))
+                .build();
+    }
+
+    private static Applied<Integer, Void> goingOn(int count, Rows rows, String account) {
+        return Applied.of(rows.call(new Credit(account + "/closed")).accepted() ? count : count + 1);
+    }
+
+    @Test
+    @Tag("slow")
+    void workThatHandlesARejectionIsKeptThroughFaults() {
+        var service = ShardedGroup.of("bank", handlingRejections(), ShardSettings.ofShards(2));
+        for (var cluster : List.of(SimulatedCluster.of(handlingRejections()).groups(1), SimulatedCluster.of(service))) {
+            cluster.nodes(3)
+                    .lasting(Duration.ofSeconds(2))
+                    .faults(Fault.LATEST_LEVEL, Fault.CRASH, Fault.DOUBLE, Fault.LOSS)
+                    .runSeeds(1, 2, seed -> new Clerks());
         }
     }
 

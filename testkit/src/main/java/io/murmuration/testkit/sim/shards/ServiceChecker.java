@@ -6,6 +6,7 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -369,14 +371,24 @@ final class ServiceChecker implements SimObserver {
         shards.forEach(shard -> contents.add(shard.content()));
         contents.forEach(this::requireSnapshot);
         if (inconsistent.isEmpty() || isConsistentCut(shards)) {
-            contents.forEach(ServiceChecker::requireAnswered);
+            shards.forEach(ServiceChecker::requireAnswered);
             run.atEnd().forEach(law -> require(law, List.copyOf(contents), "at the end"));
         }
     }
 
-    private static void requireAnswered(Object state) {
+    /** An answer that the shard has kept as a timer may still wait for an operator. */
+    private static void requireAnswered(Traced shard) {
+        Object state = shard.content();
+        Set<UUID> kept = new HashSet<>();
+        for (History step : shard.history().steps()) {
+            for (Action action : Objects.requireNonNull(step.fold).result().actions()) {
+                if (action instanceof Action.Schedule timer && timer.command() instanceof RequestOrAnswer<?> answer) {
+                    kept.add(answer.id());
+                }
+            }
+        }
         if (state instanceof EntityState<?> entities
-                && !RequestOrAnswer.awaitedIn((Cells) entities.table()).isEmpty()) {
+                && !kept.containsAll(RequestOrAnswer.awaitedIn((Cells) entities.table()))) {
             throw Invariant.ANSWER_ONCE.violatedBy(
                     "All commands are delivered, but a request in " + state + " has no answer.");
         }
