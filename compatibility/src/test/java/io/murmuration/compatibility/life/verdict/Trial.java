@@ -5,6 +5,7 @@ import static io.murmuration.compatibility.life.Waits.eventually;
 import static io.murmuration.compatibility.life.Waits.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.DeclinedException;
 import io.murmuration.GroupAdmin;
 import io.murmuration.compatibility.life.Builds;
 import io.murmuration.compatibility.life.Hosts;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 
 /** One edit on its way through a {@link Batch}: its releases, its verdicts, and what each stage must achieve. */
 final class Trial {
@@ -112,6 +114,7 @@ final class Trial {
     /** One node has got the edited release, whatever its verdict. */
     void canary(String host) {
         if (reports.get(0).isSafe()) {
+            lead(instances.get(host), !edit.sharded() && edit.place() != Place.TIMER);
             restarted(host);
             return;
         }
@@ -150,15 +153,17 @@ final class Trial {
         use(mix, instance, mix.isSafe() || target.hasExtra);
     }
 
-    /** While releases are mixed, a leader may decline in order to protect a voter. */
+    /** A leader may decline a node that has already had to give way, which a timer or the balancer can cause. */
     private void lead(Instance instance, boolean must) {
         for (GroupAdmin group : instance.admins()) {
             eventually(() -> {
                 try {
                     join(group.transferLeadership(instance.host, TIMEOUT));
-                } catch (RuntimeException declined) {
-                    assertThat(must).as("%s must lead: %s", instance, declined).isFalse();
-                    System.out.println(edit + " does not lead on " + instance + ": " + declined);
+                } catch (RuntimeException failure) {
+                    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                    assertThat(!must && cause instanceof DeclinedException)
+                            .as("%s must lead: %s", instance, cause)
+                            .isTrue();
                 }
             });
         }
