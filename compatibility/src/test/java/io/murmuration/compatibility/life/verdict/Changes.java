@@ -9,12 +9,14 @@ import static io.murmuration.compatibility.life.verdict.Change.Trait.UNSEEN_BY_N
 
 import io.murmuration.compatibility.life.verdict.Form.Feature;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The kinds of change. Both forms of each hold the same amounts, so the model does not depend on the change. */
 final class Changes {
     private static final String PLUS_EXTRA = "n + (extra ? EXTRA : 0)";
     private static final String CUT_COUNT = "old.put(\"count\", (int) (old.get(\"count\").asLong() % EXTRA));";
+    private static final String WRAP = "int cents = old.get(\"count\").asInt(); old.putObject(\"count\").put(\"cents\", cents);";
 
     private static final Form INT = new Form("int count", "n", "count");
     private static final Form LONG = new Form("long count", PLUS_EXTRA, "count").withExtra();
@@ -25,7 +27,7 @@ final class Changes {
             new Form("Shape shape", "new Dot(n)", "((Dot) shape).size()").using(shapes("Dot", "Line"));
 
     static final List<Change> ALL = Stream.of(
-                    renames(), fields(), numbers(), constants(), members(), structures(), bareValues(), declarations())
+                    renames(), fields(), numbers(), constants(), members(), structures(), nestedMigrations(), bareValues(), declarations())
             .flatMap(List::stream)
             .toList();
 
@@ -133,15 +135,37 @@ final class Changes {
         Form list = new Form("List<Integer> parts", "List.of(1, n - 2, 1)", sum);
         Form set = new Form("Set<Integer> parts", "Set.of(n)", sum);
         Form wrapped = new Form("Money count", "new Money(n)", "count.cents()").using("record Money(int cents) {}");
-        String wrap = "int cents = old.get(\"count\").asInt(); old.putObject(\"count\").put(\"cents\", cents);";
         Form prepared = INT.with(next -> next.migration = "old.set(\"count\", old.get(\"count\").get(\"cents\"));");
         return List.of(
                 Change.of("list-to-set", list, set, FEASIBLE)
                         .migratedBy("int sum = 0; for (JsonNode each : old.get(\"parts\")) sum += each.asInt();"
                                 + " old.putArray(\"parts\").add(sum);"),
-                Change.of("wrap", INT, wrapped, FEASIBLE).migratedBy(wrap),
-                Change.of("wrap-with-migration", INT, wrapped.migrated(wrap), FEASIBLE),
-                Change.of("wrap-in-second-step", prepared, wrapped.migrated(wrap), FEASIBLE));
+                Change.of("wrap", INT, wrapped, FEASIBLE).migratedBy(WRAP),
+                Change.of("wrap-with-migration", INT, wrapped.migrated(WRAP), FEASIBLE),
+                Change.of("wrap-in-second-step", prepared, wrapped.migrated(WRAP), FEASIBLE));
+    }
+
+    /** A migration builds today's form of a record whose own migration converts euros to cents. */
+    private static List<Change> nestedMigrations() {
+        Form money = new Form("Money count", "new Money(n)", "count.cents()").using("""
+                record Money(int cents) {}
+                public static class ToCents extends JacksonMigration {
+                    public int currentVersion() { return 2; }
+                    public JsonNode transform(int from, JsonNode old) {
+                        return ((ObjectNode) old).put("cents", 100 * old.get("cents").asInt());
+                    }
+                }""")
+                .with(next -> next.setting = "migrations.\"@Money\" = \"@ToCents\"");
+        Form asObject = money.migrated("old.putPOJO(\"count\", new Money(old.get(\"count\").asInt()));");
+        Change change = Change.of("wrap-in-migrated-record", INT, money.migrated(WRAP), FEASIBLE);
+        return List.of(
+                change.advised("putPOJO", asObject).at(allBut(place -> place == Place.COMMAND)),
+                // A backup has no commands, so only the test that the advice asks for shows the refusal.
+                change.advised("Test that the migration converts", asObject).at(Place.COMMAND));
+    }
+
+    private static Place[] allBut(Predicate<Place> excluded) {
+        return Stream.of(Place.values()).filter(excluded.negate()).toArray(Place[]::new);
     }
 
     private static List<Change> bareValues() {
@@ -149,8 +173,7 @@ final class Changes {
         Form wide = new Form("Long", PLUS_EXTRA, "it").withExtra().asBare();
         Form text = new Form("String", "\"#\" + n", "Long.parseLong(it.substring(1))").asBare();
         Place[] others = {Place.ENTITY, Place.REPLY, Place.EFFECT, Place.EVENT, Place.INITIAL};
-        Place[] all =
-                Stream.of(Place.values()).filter(place -> !place.isCommand()).toArray(Place[]::new);
+        Place[] all = allBut(Place::isCommand);
         return List.of(
                 Change.of("widen-bare-row", integer, wide, FLAT, FEASIBLE).at(Place.ROW, Place.INDEX),
                 Change.of("widen-bare", integer, wide, FLAT).at(others),

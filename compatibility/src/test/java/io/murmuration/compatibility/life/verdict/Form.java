@@ -39,8 +39,8 @@ final class Form {
     String checks = "";
     /** The types of its components. */
     String types = "";
-    /** An entry of the aliases, in which {@code @} stands for the prefix of the application's nested classes. */
-    String alias = "";
+    /** An alias or another migration, in which {@code @} stands for the prefix of the application's nested classes. */
+    String setting = "";
     /** The statements that convert the ObjectNode {@code old} from the other version. */
     String migration = "";
 
@@ -64,7 +64,7 @@ final class Form {
         next.bare = bare;
         next.checks = checks;
         next.types = types;
-        next.alias = alias;
+        next.setting = setting;
         next.migration = migration;
         next.writesVersion = writesVersion;
         next.hasExtra = hasExtra;
@@ -91,7 +91,7 @@ final class Form {
     }
 
     Form aliased(String entry) {
-        return with(next -> next.alias = entry);
+        return with(next -> next.setting = "aliases." + entry);
     }
 
     Form migrated(String statements) {

@@ -54,9 +54,9 @@ record Program(String name, Edit edit, Form form) {
     }
 
     String configuration() {
-        String alias = form.alias.isEmpty() ? "" : CODEC + "aliases." + form.alias + "\n";
+        String setting = form.setting.isEmpty() ? "" : CODEC + form.setting + "\n";
         String migration = migrates() ? CODEC + "migrations.\"@" + form.name + "\" = \"@Migration\"\n" : "";
-        return (alias + migration).replace("@", mainClass() + "$");
+        return (setting + migration).replace("@", mainClass() + "$");
     }
 
     boolean isIndexed() {

@@ -80,7 +80,7 @@ final class Trial {
                 check(backup, target);
             }
         }
-        if (!last().allowsRollout()) {
+        if (!last().allowsRollout(!target.has(Form.Feature.OTHER_INITIAL))) {
             assertThat(last().advisesUndo() && !change.is(Trait.FEASIBLE))
                     .as("the advice can be followed")
                     .isTrue();
