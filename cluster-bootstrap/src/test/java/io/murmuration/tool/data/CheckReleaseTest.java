@@ -206,6 +206,27 @@ final class CheckReleaseTest extends DataFiles {
     }
 
     @Test
+    void retainedEventsMustFitTheTypeOfTheFeed() throws IOException {
+        try (Application first = Diaries.start(feedOf(Integer.class))) {
+            FoldedService service = new FoldedService(first, layout(0), new Random(1));
+            service.ask(0, null, new Note());
+            Path backup = service.backUp(next());
+
+            assertThat(lines(feedOf(Long.class), backup)).noneMatch(line -> line.startsWith("breaking"));
+            assertThat(lines(feedOf(Short.class), backup)).anyMatch(line -> line.matches("breaking: .*read events.*"));
+            assertThat(lines(feedOf(String.class), backup)).anyMatch(line -> line.matches("breaking: .*read events.*"));
+        }
+    }
+
+    private static StateMachine<?> feedOf(Class<?> events) {
+        Page page = new Page("a");
+        return StateMachine.startingFrom(page)
+                .on(Note.class, (state, note, meta) -> Applied.of(page, page).publish(100_000))
+                .publishing(events, Duration.ofDays(1), 1 << 20)
+                .covering(Note.class);
+    }
+
+    @Test
     void theCommandExitsWithTheWorstVerdict() throws IOException {
         Path backup = filled(FIRST, 0, 7).backUp(next());
         Map.of("first", "0 safe", "lowerCase", "6 step", "withoutAlias", "1 breaking")

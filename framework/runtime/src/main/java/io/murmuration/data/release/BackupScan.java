@@ -74,7 +74,10 @@ record BackupScan(
             release.feedRemoved(relations != null && relations.isDescribed());
         } else if (FeedLoader.isEvent(row)) {
             EventRow event = EventRow.of(row.value());
-            var unused = decoded(event.value(), "events", event.key());
+            String why = UnreadableValues.whyNotEvent(event.value(), release.machine(), release.codec());
+            if (why != null) {
+                unreadable("events", example(event.key(), why));
+            }
         } else if (counters != null) {
             pending(RowFormat.liveContentOf(row, counters));
         }

@@ -140,6 +140,24 @@ final class UnreadableEntitiesTest {
     }
 
     @Test
+    void anEventOfAnotherTypeThanTheFeedsIsReported() {
+        folds = publishing(Value.class);
+        var image = image(3, key -> false);
+        folds = publishing(Put.class);
+        Member follower = follower(LENIENT, image);
+        pass(200);
+
+        assertThat(follower.values().sentence()).contains("events 3)", "not of the feed's type");
+    }
+
+    private static StateMachine<Entities<Value>> publishing(Class<?> events) {
+        return Entities.startingFrom(new Value(0), Put.class, Put::key)
+                .publishing(events, Duration.ofDays(1), 1 << 20)
+                .on(Put.class, (value, put, meta) -> Applied.of(value).publish(new Value(put.number())))
+                .build();
+    }
+
+    @Test
     void manyTimersAreCheckedInTurns() {
         Member follower = follower(STRICT, image(3_000, "k2999"::equals, UNREADABLE_TIMER));
 

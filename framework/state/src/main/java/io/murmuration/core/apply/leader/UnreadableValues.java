@@ -20,7 +20,9 @@ import io.murmuration.core.model.table.RowCounters;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.core.model.text.Remedy;
+import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.BareNumbers;
 import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TimerKey;
@@ -156,14 +158,14 @@ public final class UnreadableValues {
     /** Returns a job that checks rows or events until its time is up. It must run once, on any thread. */
     public Consumer<BooleanSupplier> nextSlice(Machine<?> core) {
         Codec codec = core.blueprint().codec();
+        StateMachine<?> machine = core.blueprint().machine();
         if (holdsFiles()) {
             ValueRows left = Objects.requireNonNull(rows);
-            StateMachine<?> machine = core.blueprint().machine();
             return timeIsUp -> left.readSlice(row -> checkRow(row, machine, codec), timeIsUp);
         }
         EventScan scan = Objects.requireNonNull(events);
         RowCursor stored = scan.open(Objects.requireNonNull(core.appliedState().table()));
-        return timeIsUp -> scan.check(stored, event -> noted(event, whyNot(event, codec)), timeIsUp);
+        return timeIsUp -> scan.check(stored, event -> noted(event, whyNotEvent(event, machine, codec)), timeIsUp);
     }
 
     private void checkRow(Row row, StateMachine<?> machine, Codec codec) {
@@ -240,14 +242,25 @@ public final class UnreadableValues {
         return whyNot(effect.value(), codec, machine.options().effects(), "it is not declared as an effect");
     }
 
+    /** Says why a release's feed cannot pass an event to its consumers, as a clause; null if it can. */
+    public static @Nullable String whyNotEvent(Encoded event, StateMachine<?> machine, Codec codec) {
+        MachineOptions.Publishing feed = machine.options().publishing();
+        Class<?> type = feed == null ? Object.class : feed.type();
+        return whyNot(() -> BareNumbers.as(codec.decode(event), type), List.of(type), "it is not of the feed's type");
+    }
+
     /** Says why a release cannot decode a value, as a clause; null if it can. */
     public static @Nullable String whyNot(Encoded value, Codec codec) {
         return whyNot(value, codec, List.of(Object.class), "");
     }
 
     private static @Nullable String whyNot(Encoded encoded, Codec codec, Iterable<Class<?>> types, String otherType) {
+        return whyNot(() -> codec.decode(encoded), types, otherType);
+    }
+
+    private static @Nullable String whyNot(Supplier<Object> decoding, Iterable<Class<?>> types, String otherType) {
         try {
-            Object value = codec.decode(encoded);
+            Object value = decoding.get();
             for (Class<?> type : types) {
                 if (type.isInstance(value)) {
                     return null;
