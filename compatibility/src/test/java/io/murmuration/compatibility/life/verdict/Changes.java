@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 final class Changes {
     private static final String PLUS_EXTRA = "n + (extra ? EXTRA : 0)";
     private static final String CUT_COUNT = "old.put(\"count\", (int) (old.get(\"count\").asLong() % EXTRA));";
-    private static final String WRAP = "int cents = old.get(\"count\").asInt(); old.putObject(\"count\").put(\"cents\", cents);";
+    private static final String WRAP =
+            "int cents = old.get(\"count\").asInt(); old.putObject(\"count\").put(\"cents\", cents);";
 
     private static final Form INT = new Form("int count", "n", "count");
     private static final Form LONG = new Form("long count", PLUS_EXTRA, "count").withExtra();
@@ -27,7 +28,15 @@ final class Changes {
             new Form("Shape shape", "new Dot(n)", "((Dot) shape).size()").using(shapes("Dot", "Line"));
 
     static final List<Change> ALL = Stream.of(
-                    renames(), fields(), numbers(), constants(), members(), structures(), nestedMigrations(), bareValues(), declarations())
+                    renames(),
+                    fields(),
+                    numbers(),
+                    constants(),
+                    members(),
+                    structures(),
+                    nestedMigrations(),
+                    bareValues(),
+                    declarations())
             .flatMap(List::stream)
             .toList();
 
@@ -147,7 +156,8 @@ final class Changes {
 
     /** A migration builds today's form of a record whose own migration converts euros to cents. */
     private static List<Change> nestedMigrations() {
-        Form money = new Form("Money count", "new Money(n)", "count.cents()").using("""
+        Form money = new Form("Money count", "new Money(n)", "count.cents()")
+                .using("""
                 record Money(int cents) {}
                 public static class ToCents extends JacksonMigration {
                     public int currentVersion() { return 2; }

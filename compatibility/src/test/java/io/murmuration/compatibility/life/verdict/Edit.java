@@ -35,9 +35,10 @@ record Edit(Change change, Place place, Nesting nesting, boolean sharded) {
                 .map(words -> new Edit(
                         Changes.ALL.stream()
                                 .filter(change -> change.name().equals(words[0]))
-.filter(change -> change.places().contains(Place.valueOf(words[1])))
+                                .filter(change -> change.places().contains(Place.valueOf(words[1])))
                                 .findFirst()
-                                .orElseThrow(() -> new IllegalArgumentException("No change " + words[0] + " has the place " + words[1])),
+                                .orElseThrow(() -> new IllegalArgumentException(
+                                        "No change " + words[0] + " has the place " + words[1])),
                         Place.valueOf(words[1]),
                         Nesting.valueOf(words[2]),
                         words.length > 3))

@@ -14,9 +14,10 @@ record Report(int exitCode, String printed) {
     /** The steps that a rollout of this test takes in any case, or that {@link Trial} takes when it reads them. */
     private static final Pattern ROUTINE = Pattern.compile("(?i)Test that (the migration|it) converts"
             + "|supportedForwardVersion|stop (using|writing to) it|rebuild-index|harmless if their command is retired"
- + "|Deploy the new type to its consumers first");
+            + "|Deploy the new type to its consumers first");
 
-    private static final Pattern UNDO = Pattern.compile("\\b([Kk]eep|Undo|[Rr]estore) (the|its|their|that|it)\\b|Declare the stored type again");
+    private static final Pattern UNDO =
+            Pattern.compile("\\b([Kk]eep|Undo|[Rr]estore) (the|its|their|that|it)\\b|Declare the stored type again");
     private static final Pattern REBUILD = Pattern.compile("murmuration (rebuild-index [\\w.]*\\w)");
 
     static Report of(Path backup, Path classes, String mainClass) {
@@ -58,7 +59,8 @@ record Report(int exitCode, String printed) {
      */
     boolean allowsRollout(boolean keepsInitial) {
         Predicate<String> harmless = line -> keepsInitial && line.contains("only if all such entities should change");
-        return exitCode != 1 && problems().stream().allMatch(ROUTINE.asPredicate().or(harmless));
+        return exitCode != 1
+                && problems().stream().allMatch(ROUTINE.asPredicate().or(harmless));
     }
 
     /** The command that it asks for after the rollout. */

@@ -65,6 +65,9 @@ final class Trial {
         Mix mix = new Mix(List.copyOf(instances.values()), change.before(), true);
         mix.serving().forEach(instance -> join(instance.client.ready()));
         use(mix, mix.serving().get(0), change.is(Trait.EXTRA_IN_USE));
+        if (change.is(Trait.EXTRA_IN_USE) && change.before().hasExtra && edit.place() != Place.INITIAL) {
+            writes.putExtraOnEachShard(mix);
+        }
         Path backup = directory.resolve(name + ".backup");
         hosts.admin("backup " + selector() + " --out " + backup).succeeds();
         Report first = check(backup, change.after());

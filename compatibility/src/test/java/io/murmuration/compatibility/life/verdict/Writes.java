@@ -3,9 +3,12 @@ package io.murmuration.compatibility.life.verdict;
 import static io.murmuration.compatibility.life.verdict.Probe.EXTRA;
 
 import io.murmuration.machine.Command;
+import io.murmuration.sharding.ShardedService;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 
 /** Sends commands to one application, compares their replies with the model, and adds them to it. */
 final class Writes {
@@ -35,6 +38,18 @@ final class Writes {
                     Model.compare(request, from.probe.replied(reply), asked, mayLackExtra);
                     model.put(key, asked, from.probe.replied(reply));
                 });
+    }
+
+    /** Each shard judges a release by its own data, and protects a voter that can read all of that. */
+    void putExtraOnEachShard(Mix mix) {
+        Instance from = mix.serving().get(0);
+        if (from.client instanceof ShardedService service) {
+            Set<Integer> shards = new HashSet<>();
+            while (shards.size() < service.definition().shards()) {
+                put(mix, from, true, Calls.SERVED);
+                shards.add(service.definition().shardOf("k" + 100 * sent));
+            }
+        }
     }
 
     /** Both releases have a command with a value if the edit is safe and the value lacks the extra. */
