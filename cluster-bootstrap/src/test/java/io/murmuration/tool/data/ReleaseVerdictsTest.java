@@ -36,6 +36,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -43,6 +44,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
@@ -104,6 +106,35 @@ final class ReleaseVerdictsTest extends DataFiles {
                     check(withCounts(Long.class), backup), "safe: The table counts changes from .*Integer to .*Long");
             assertLines(check(withCounts(Float.class), backup), "needs a step: The table counts changes");
         }
+    }
+
+    private static StateMachine<?> emitting(Class<?> type) {
+        return Diaries.diaries().emitting(type).build();
+    }
+
+    @Test
+    void aChangedClassOfBareEffectsNeedsAStepAndEndsTheRollback() throws IOException {
+        try (Application first = Diaries.start(emitting(Integer.class), next(), "")) {
+            Path backup = new FoldedService(first, layout(0), new Random(1)).backUp(next());
+            ReleaseReport report = check(emitting(Long.class), backup);
+            assertLines(report, "needs a step: The type java.lang.Integer is no longer an effect");
+            assertThat(report.rollback().toString())
+                    .startsWith("rollback not possible")
+                    .contains("Long as an effect");
+        }
+    }
+
+    @Test
+    void releasesThatDifferOnlyInABareTypeAreNotAdoptedTogether() {
+        Function<Class<?>, List<StateMachine<?>>> uses = type -> List.of(
+                withCounts(type),
+                emitting(type),
+                Diaries.diaries().publishing(type, Duration.ofDays(1), 1 << 20).build());
+        assertThat(Stream.<Class<?>>of(Integer.class, Long.class)
+                        .flatMap(type -> uses.apply(type).stream())
+                        .map(machine -> DeclaredSchema.of(machine, new Application(machine, LOADER, SYSTEM).codec, 0))
+                        .map(schema -> schema.history().adopted().get(TypeHistory.RELEASE)))
+                .doesNotHaveDuplicates();
     }
 
     @Test

@@ -489,6 +489,11 @@ public class GroupCodec implements Codec {
     }
 
     @Override
+    public Set<String> partsOfOutput(Encoded value, boolean event) {
+        return Set.copyOf(typeParts.ofOutput(event ? "event" : "effect", decode(value)));
+    }
+
+    @Override
     public String storedName(Class<?> type) {
         return cbor.aliases().stored(type);
     }

@@ -87,6 +87,9 @@ final class GroupTypes {
     /** The types of rows, by the stored names of their tables. */
     final Map<String, JavaType> rows = new LinkedHashMap<>();
 
+    /** The types of effects and of events, by those two words. */
+    final Map<String, List<JavaType>> outputs = new LinkedHashMap<>();
+
     final CarrierTypes carriers = new CarrierTypes();
 
     private GroupTypes(TypeFactory factory, SerializerBindings bindings) {
@@ -348,6 +351,7 @@ final class GroupTypes {
         }
         add(factory.constructType(type), "the " + word + " " + type.getSimpleName());
         actions.add(factory.constructType(type));
+        outputs.computeIfAbsent(word, any -> new ArrayList<>()).add(factory.constructType(type));
     }
 
     private void addRejection(Class<?> command) {

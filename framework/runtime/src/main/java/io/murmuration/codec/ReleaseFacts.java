@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.murmuration.codec.cbor.InstanceFields;
 import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
@@ -104,7 +105,7 @@ public record ReleaseFacts(Map<String, List<String>> items) {
     /** Leaves out the framework's types, which differ between a group and a shard. */
     private static List<Class<?>> own(Collection<Class<?>> types, Codec codec) {
         return types.stream()
-                .filter(type -> codec.typeShapes().containsKey(codec.storedName(type)))
+                .filter(type -> InstanceFields.isJdk(type) || codec.typeShapes().containsKey(codec.storedName(type)))
                 .toList();
     }
 

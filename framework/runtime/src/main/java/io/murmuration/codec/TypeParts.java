@@ -58,6 +58,7 @@ final class TypeParts {
     private final Set<String> plain = new HashSet<>();
     private final Set<String> tables;
     private final Map<String, JavaType> rows;
+    private final Map<String, List<JavaType>> outputs;
     private final FieldTypes forms = new FieldTypes(this::formOf);
     private final Map<Class<?>, String> classForms = new ConcurrentHashMap<>();
 
@@ -71,6 +72,7 @@ final class TypeParts {
     TypeParts(CborSerializer cbor, Set<Class<?>> types, GroupTypes group, TypeShapes shapes) {
         this.tables = group.tables();
         this.rows = group.rows;
+        this.outputs = group.hasEntities() ? group.outputs : Map.of();
         this.aliases = cbor.aliases();
         this.types = types;
         this.dataClasses =
@@ -221,11 +223,24 @@ final class TypeParts {
                             .forEach(part -> forms.declare(name(type, part), declared, parts)));
         }
         rows.forEach((table, type) -> ROWS.declare(placeOfRows(table), type, parts));
+        outputs.forEach((use, all) -> all.forEach(type -> ROWS.declare(placeOfOutputs(use), type, parts)));
         return Set.copyOf(parts);
     }
 
     List<String> ofRows(String table) {
         return rows.containsKey(table) ? ROWS.ownForm(placeOfRows(table), rows.get(table)) : List.of();
+    }
+
+    /** The form of an effect or event whose class is the JDK's. A manifest names any other. */
+    List<String> ofOutput(String use, Object value) {
+        return outputs.getOrDefault(use, List.of()).stream()
+                .filter(type -> InstanceFields.isJdk(type.getRawClass()) && type.isTypeOrSuperTypeOf(value.getClass()))
+                .flatMap(type -> ROWS.ownForm(placeOfOutputs(use), type).stream())
+                .toList();
+    }
+
+    private static String placeOfOutputs(String use) {
+        return "an " + use + Codec.PART_SEPARATOR + "value";
     }
 
     private static String placeOfRows(String table) {

@@ -11,11 +11,13 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.Table;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -144,6 +146,34 @@ final class FieldTypesTest {
         Codec wide = withRows.apply(Long.class);
         assertThat(wide.typeParts()).containsAll(wide.partsOfRows("sums")).containsAll(narrow.partsOfRows("sums"));
         assertThat(narrow.typeParts()).doesNotContainAnyElementsOf(wide.partsOfRows("sums"));
+    }
+
+    @Test
+    void aBareEffectOrEventNeedsItsOwnType() {
+        var system = releases.system("");
+        Function<Class<?>, Codec> withOutputs = type -> GroupCodec.forGroup(
+                system,
+                Group.of(
+                                "g",
+                                Entities.startingFrom(new Before.Fee(0), Before.Count.class, count -> "key")
+                                        .on(Before.Count.class, (fee, count, meta) -> Applied.of(fee))
+                                        .emitting(type)
+                                        .publishing(type, Duration.ofDays(1), 1 << 20)
+                                        .build())
+                        .handling(type, (effect, delivery) -> new CompletableFuture<>()));
+        Codec narrow = withOutputs.apply(Integer.class);
+        Codec wide = withOutputs.apply(Long.class);
+        Codec records = withOutputs.apply(Before.Tag.class);
+        for (boolean event : List.of(false, true)) {
+            Set<String> ofLong = wide.partsOfOutput(wide.encode(1L), event);
+            assertThat(wide.typeParts()).containsAll(ofLong).containsAll(narrow.partsOfOutput(narrow.encode(1), event));
+            assertThat(ofLong)
+                    .hasSize(1)
+                    .noneMatch(narrow.typeParts()::contains)
+                    .noneMatch(PartNames::isOfClass);
+            assertThat(records.partsOfOutput(records.encode(new Before.Tag("a")), event))
+                    .isEmpty();
+        }
     }
 
     @Test

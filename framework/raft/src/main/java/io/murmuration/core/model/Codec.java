@@ -187,6 +187,18 @@ public interface Codec {
     }
 
     /**
+     * Returns the form of an effect or event that is a bare value, such as a number.
+     *
+     * @param value the effect or event
+     * @param event whether it is an event
+     * @return names from {@link #typeParts}; empty if its class is the application's
+     * @throws CodecException if it cannot be decoded
+     */
+    default Set<String> partsOfOutput(Encoded value, boolean event) {
+        return Set.of();
+    }
+
+    /**
      * Decodes a reply or rejection, which another release may have declared with another type.
      *
      * @param reply null if the fold has returned none

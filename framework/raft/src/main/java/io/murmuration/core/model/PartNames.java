@@ -28,6 +28,11 @@ public final class PartNames {
         return separator >= 0 && name.lastIndexOf(':') > separator;
     }
 
+    /** Whether a part is of a class. The others begin with words, such as {@code table orders} or {@code an event}. */
+    public static boolean isOfClass(String part) {
+        return part.lastIndexOf(' ', part.indexOf(Codec.PART_SEPARATOR)) < 0;
+    }
+
     /** What precedes the form or, in another part, the field or constant. It ends with the separator. */
     public static String placeOf(String part) {
         return part.substring(0, (isForm(part) ? part.lastIndexOf(':') : part.indexOf(Codec.PART_SEPARATOR)) + 1);

@@ -251,12 +251,13 @@ final class MeaningChanges {
         });
     }
 
-    /** A type that is itself new or removed has its own line. */
+    /** A type that is itself new or removed has its own line, unless it is the JDK's. */
     private void compareUses(Topic topic, String use) {
         Map<String, List<String>> former = before.about(topic);
         Map<String, List<String>> now = after.about(topic);
-        Objects.requireNonNull(stored).shapes().keySet().stream()
-                .filter(codec.typeShapes()::containsKey)
+        Map<String, String> shapes = Objects.requireNonNull(stored).shapes();
+        Stream.concat(former.keySet().stream(), now.keySet().stream())
+                .filter(type -> shapes.containsKey(type) == codec.typeShapes().containsKey(type))
                 .forEach(type -> {
                     if (now.containsKey(type) && !former.containsKey(type)) {
                         report.endsRollbackOnceUsed(type + " as " + use);

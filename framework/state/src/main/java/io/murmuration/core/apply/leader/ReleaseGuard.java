@@ -2,6 +2,7 @@ package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Change;
+import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.result.ResultWriter;
@@ -14,6 +15,7 @@ import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.VoterTypes.Voter;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.text.Printable;
+import io.murmuration.machine.Action;
 import io.murmuration.machine.internal.IndexNotReady;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.StoredRelations;
@@ -190,6 +192,7 @@ record ReleaseGuard(AppliedState<?> state, DryRun request, BiPredicate<String, S
         Set<String> used = partsOf(Stream.concat(
                 valuesIn(change.valueEdits().map(edit -> Objects.requireNonNull(edit.value()))), change.messages()));
         used.addAll(partsOfWrappers(change));
+        change.actions().forEach(action -> used.addAll(partsOfOutput(action)));
         change.valueEdits()
                 .filter(edit -> Objects.requireNonNull(edit.value()).length > 0)
                 .forEach(
@@ -224,6 +227,13 @@ record ReleaseGuard(AppliedState<?> state, DryRun request, BiPredicate<String, S
             }
         }
         return null;
+    }
+
+    private Set<String> partsOfOutput(ManagedTables.Prepared output) {
+        boolean event = output.action() instanceof Action.Publish;
+        return event || output.action() instanceof Action.Emit
+                ? state.blueprint().codec().partsOfOutput(Objects.requireNonNull(output.value()), event)
+                : Set.of();
     }
 
     /** Every member decodes them, with the leader's initial entity inside. */

@@ -4,7 +4,6 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.PartNames;
 import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.VoterTypes.Voter;
-import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.internal.TypeHistory;
 import java.util.ArrayList;
@@ -49,7 +48,7 @@ record VoterForms(Voter voter) {
     /** Whether it has given a field an unrelated type, while the group's values have the leader's. */
     private boolean contradictsData(String name, TypeHistory.Standing types) {
         return PartNames.conflicts(name, voter.lacks())
-                && !name.startsWith(StoredRelations.label("")) // The history has no types of rows.
+                && PartNames.isOfClass(name) // The history has no bare values.
                 && types.unadopted().noneMatch(form -> hasPartOf(form, Set.of(name)));
     }
 

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Describes a release of a machine of entities. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
@@ -47,10 +49,20 @@ public final class DeclaredSchema {
                         : codec.storedName(feed.type()) + " " + feed.time().toMillis() + " " + feed.bytes(),
                 Set.of(),
                 false,
-                TypeHistory.EMPTY.adopting(fingerprints(kinds, codec, withFacts)));
+                TypeHistory.EMPTY.adopting(fingerprints(kinds, bareTypes(kinds, machine.options()), codec, withFacts)));
     }
 
-    private static List<String> fingerprints(Kinds kinds, Codec codec, boolean withFacts) {
+    /** The classes of the JDK that are stored on their own, which no shape shows. */
+    private static String bareTypes(Kinds kinds, MachineOptions options) {
+        List<String> uses = new ArrayList<>();
+        kinds.describe(0, Class::getName).forEach((relation, part) -> uses.add(relation + " " + part.type()));
+        options.effects().forEach(type -> uses.add("effect " + type.getName()));
+        Stream.ofNullable(options.publishing())
+                .forEach(feed -> uses.add("event " + feed.type().getName()));
+        return uses.stream().filter(use -> use.contains(" java.")).sorted().collect(Collectors.joining(","));
+    }
+
+    private static List<String> fingerprints(Kinds kinds, String bareTypes, Codec codec, boolean withFacts) {
         List<String> all = new ArrayList<>(codec.typeFingerprints());
         if (fits(codec.plainFingerprints())) {
             all.addAll(codec.plainFingerprints());
@@ -59,7 +71,7 @@ public final class DeclaredSchema {
             all.add(TypeFingerprint.of(
                             TypeHistory.RELEASE,
                             kinds.relations() + " " + new TreeMap<>(codec.typeShapes())
-                                    + new TreeMap<>(codec.migrationVersions()),
+                                    + new TreeMap<>(codec.migrationVersions()) + bareTypes,
                             List.of())
                     .text());
         }
