@@ -220,8 +220,8 @@ final class CheckReleaseTest extends DataFiles {
 
     private static StateMachine<?> feedOf(Class<?> events) {
         Page page = new Page("a");
-        return StateMachine.startingFrom(page)
-                .on(Note.class, (state, note, meta) -> Applied.of(page, page).publish(100_000))
+        return StateMachine.startingFrom(0) // Each release can thus decode an Integer.
+                .on(Note.class, (state, note, meta) -> Applied.of(state, page).publish(100_000))
                 .publishing(events, Duration.ofDays(1), 1 << 20)
                 .covering(Note.class);
     }

@@ -29,7 +29,11 @@ record Program(String name, Edit edit, Form form) {
             public static class Migration extends JacksonMigration {
                 public int currentVersion() { return %d; }
                 public int supportedForwardVersion() { return 2; }
-                public JsonNode transform(int from, JsonNode json) { ObjectNode old = (ObjectNode) json; %s return old; }
+                public JsonNode transform(int from, JsonNode json) {
+                    ObjectNode old = (ObjectNode) json;
+                    %s
+                    return old;
+                }
             }
             """;
 
