@@ -60,9 +60,12 @@ public final class Issuer implements AutoCloseable {
     }
 
     String sign(JWSAlgorithm algorithm, JWTClaimsSet claims) {
+        return sign(new JWSHeader.Builder(algorithm), claims);
+    }
+
+    String sign(JWSHeader.Builder header, JWTClaimsSet claims) {
         RSAKey current = key;
-        var token = new SignedJWT(
-                new JWSHeader.Builder(algorithm).keyID(current.getKeyID()).build(), claims);
+        var token = new SignedJWT(header.keyID(current.getKeyID()).build(), claims);
         try {
             token.sign(new RSASSASigner(current));
         } catch (JOSEException failure) {

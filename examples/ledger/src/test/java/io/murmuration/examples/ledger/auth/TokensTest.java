@@ -3,6 +3,7 @@ package io.murmuration.examples.ledger.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.MACSigner;
@@ -88,6 +89,16 @@ final class TokensTest {
                         other.substring(0, other.lastIndexOf('.')) + valid.substring(valid.lastIndexOf('.')),
                         "a.b.c"))
                 .allSatisfy(token -> assertThat(tokens.callerOf(token)).isEmpty());
+    }
+
+    @Test
+    void anAccessTokenMayNameItsTypeInBothForms() {
+        pass(Duration.ZERO);
+        for (String type : List.of("JWT", "at+jwt", "at+JWT", "application/at+jwt", "logout+jwt")) {
+            String token = issuer.sign(
+                    new JWSHeader.Builder(JWSAlgorithm.RS256).type(new JOSEObjectType(type)), claims().build());
+            assertThat(tokens.callerOf(token).isPresent()).as(type).isEqualTo(!type.startsWith("logout"));
+        }
     }
 
     @Test
