@@ -1,5 +1,6 @@
 package io.murmuration.tool.data;
 
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.tool.backup.BackupTaker;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
@@ -35,6 +36,13 @@ public final class ExportCommand extends BackupTaker {
             description = "The file to write. An existing one is replaced only by a complete export.")
     private Path out;
 
+    @Option(
+            names = "--partition",
+            paramLabel = "NAME",
+            description =
+                    "Writes only the data of this partition, such as one tenant's. Such a file cannot be imported.")
+    private @Nullable String partition;
+
     @Mixin
     private DefinitionOptions definition;
 
@@ -56,6 +64,15 @@ public final class ExportCommand extends BackupTaker {
     }
 
     private void export(Application application, Staging staging, Path target) throws IOException {
+        Partitions rule = application.partitions();
+        if (partition != null && !rule.isDeclared()) {
+            throw CommandException.unusable(
+                    "--partition needs a machine with partitions, and that of --definition has none."
+                            + " Export all data instead.");
+        } else if (partition != null && !rule.ofKey(partition).equals(partition)) {
+            throw CommandException.unusable(
+                    "--partition contains '" + rule.separator() + "'. Pass only the text before that separator.");
+        }
         Path source = backup != null ? backup : staging.directory().resolve("backup");
         if (backup == null) {
             progress("Taking a backup.");
@@ -65,9 +82,9 @@ public final class ExportCommand extends BackupTaker {
         Path written = Staging.newFile(staging.directory().resolve("export"));
         Tally tally;
         try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(written), 64 << 10)) {
-            ExportWriter writer = new ExportWriter(application, file);
+            ExportWriter writer = new ExportWriter(application, file, partition);
             tally = new Tally(writer, output::progress);
-            reader.readInto(tally);
+            reader.readInto(partition == null ? tally : new PartitionFilter(tally, rule, partition));
             writer.end();
         }
         application.requireNoRefusal();

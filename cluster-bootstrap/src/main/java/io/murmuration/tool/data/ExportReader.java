@@ -92,6 +92,11 @@ final class ExportReader {
     }
 
     private Item.Cut readCut(ExportLine source) throws IOException {
+        if (source.has("meta.partition")) {
+            throw CommandException.unusable(
+                    "This export has only one partition, so a service that starts from it would lack all"
+                            + " others. Import an export that was written without --partition.");
+        }
         Instant taken = Instant.ofEpochMilli(source.time("meta.taken"));
         Layout layout = new Layout(
                 source.text("name"),

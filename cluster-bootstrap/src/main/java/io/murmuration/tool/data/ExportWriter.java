@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class ExportWriter implements Item.Sink {
     private final Application application;
     private final OutputStream out;
+    private final @Nullable String partition;
     private final StateChecksum checksum = new StateChecksum();
     private final ObjectNode feedEnds = Output.object();
     private @Nullable ExportedShards shards;
@@ -33,6 +34,12 @@ final class ExportWriter implements Item.Sink {
     private boolean extended;
 
     ExportWriter(Application application, OutputStream out) {
+        this(application, out, null);
+    }
+
+    /** {@code partition} marks a file that gets only that partition's items. */
+    ExportWriter(Application application, OutputStream out, @Nullable String partition) {
+        this.partition = partition;
         this.application = application;
         this.out = out;
     }
@@ -57,6 +64,9 @@ final class ExportWriter implements Item.Sink {
                 .put("replicationFactor", layout.replicationFactor())
                 .put("taken", cut.taken().toString());
         BackupManifest.put(source, layout.partitions());
+        if (partition != null) {
+            source.put("partition", partition);
+        }
         if (cut.schema() != null) {
             source.put("schema", cut.schema().text());
         }
