@@ -1,5 +1,6 @@
 package io.murmuration.http;
 
+import java.util.List;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,12 @@ record Caller(Access access, HttpRequest credentials, String name) {
         return access.scope() != null;
     }
 
+    /** Whom a request counts toward while it has no partition: the one in this caller's name, or else that name. */
+    String tenant() {
+        Scope scope = access.scope();
+        return scope == null ? name : scope.tenantOf(name);
+    }
+
     /** Throws if a command or query would leave this caller's partitions. */
     void confine(Object request) {
         access.confine(name, request);
@@ -29,13 +36,13 @@ record Caller(Access access, HttpRequest credentials, String name) {
         return scope == null || (partition != null && scope.allows(name, partition));
     }
 
-    /** Returns the name that the credentials have now, or throws a {@link Refusal} if they are no longer valid. */
-    String reauthenticate() {
+    /** Throws a {@link Refusal} unless the credentials are still valid, and all rules still allow these requests. */
+    void verify(List<?> requests) {
         String current = access.authenticate(credentials);
         // What is about to be sent was selected for the first name.
         if (isScoped() && !current.equals(name)) {
             throw access.unauthenticated();
         }
-        return current;
+        requests.forEach(each -> access.authorize(current, each));
     }
 }

@@ -52,7 +52,8 @@ final class Calls {
             } catch (IllegalArgumentException refused) {
                 throw InvalidInput.refusedBy(refused);
             }
-            // Before the caller joins a queue, where another's wait could wake it.
+            // Before the caller joins a queue, where another's wait could wake it. The caller never gets this
+            // query's answer, so the rules of authorizing are not asked.
             exchange.caller().confine(awaited);
             if (exchange.waits()) {
                 exchange.assignFor(awaited);
@@ -68,7 +69,11 @@ final class Calls {
         Objects.requireNonNull(condition, "condition");
         return (exchange, request) -> {
             C command = type.cast(request);
-            return exchange.ask(command).thenCompose(reply -> until(exchange, query.apply(command, reply), condition));
+            return exchange.ask(command).thenCompose(reply -> {
+                Query<A> awaited = query.apply(command, reply);
+                exchange.authorize(awaited);
+                return until(exchange, awaited, condition);
+            });
         };
     }
 

@@ -67,7 +67,11 @@ final class Endpoint {
         router = new Router(api.catalog());
         guard = new OriginGuard(api.settings());
         cors = new Cors(api.settings());
-        admission = new Admission(api.settings(), api.client(), BodyBudget.of(api.system()));
+        admission = new Admission(
+                api.settings(),
+                api.client(),
+                BodyBudget.of(api.system()),
+                api.system().dispatcher());
         bodies = new Bodies(api.system(), api.settings().bodyBytesMax());
         responses = new Responses(BodyBudget.of(api.system()), asRoute);
         failures = new Failures(api.client().group());
@@ -237,7 +241,7 @@ final class Endpoint {
             Connection.interruptOnClose(request, exchange);
         }
         CompletionStage<Object> accepted = receive(request, operation, segments, parameters, exchange)
-                .thenApply(value -> accept(caller, operation, value));
+                .thenApply(value -> accept(exchange, operation, value));
         if (events) {
             new EventStream(api, operation, exchange, responses, failures, request).start(accepted);
         } else {
@@ -329,10 +333,10 @@ final class Endpoint {
         return bodies.skip(request).thenApply(skipped -> parameters.read(operation.request(), segments));
     }
 
-    private Object accept(String caller, Operation operation, Object request) {
+    private Object accept(Exchange exchange, Operation operation, Object request) {
         operation.forEachRequest(request, each -> {
             api.catalog().check(each);
-            api.access().authorize(caller, each);
+            exchange.authorize(each);
         });
         return request;
     }

@@ -20,11 +20,12 @@ final class EventCache {
     private static final int STRING_BYTES = 48;
 
     /**
-     * @param partition null unless the API has a scope
+     * @param partition null if the machine has none
      * @param endsPage whether it is the last of those that were read together
+     * @param unreadable whether the text is the reason why it cannot be sent
      */
     @SuppressWarnings("ArrayRecordComponent") // equal only if they share their text
-    record Event(String offset, @Nullable String partition, byte[] text, boolean endsPage) {
+    record Event(String offset, @Nullable String partition, byte[] text, boolean endsPage, boolean unreadable) {
         long bytes() {
             return (long) OVERHEAD_BYTES
                     + text.length

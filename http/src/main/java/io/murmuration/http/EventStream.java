@@ -47,6 +47,9 @@ final class EventStream {
 
     static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
+    private static final Executor AFTER_EVICTION =
+            CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS, Runnable::run);
+
     /**
      * @param version that of the last answer, or null if the stream ends
      * @param rest what is still to be sent of the last event
@@ -110,20 +113,21 @@ final class EventStream {
     }
 
     private void respond(Query<?> query, Position first) {
-        respond(
-                exchange,
-                Source.unfoldAsync(first, position -> next(query, position)).via(connection.<ByteString>flow()),
-                this::end);
+        respond(exchange, Source.unfoldAsync(first, position -> next(query, position)), connection, this::end);
     }
 
     /** Responds with a stream of events. {@code end} runs when that has ended, or will never start. */
-    static void respond(Exchange exchange, Source<ByteString, NotUsed> text, Runnable end) {
+    static void respond(
+            Exchange exchange, Source<ByteString, NotUsed> text, SharedKillSwitch connection, Runnable end) {
+        // A stream that is not read would never notice that it has lost its slot.
+        var unusedAbort = exchange.evicted().thenAcceptAsync(connection::abort, AFTER_EVICTION);
         CompletableFuture<Boolean> started = new CompletableFuture<>();
-        Source<ByteString, NotUsed> events = text.watchTermination((source, ended) -> {
-            started.complete(true);
-            var unused = ended.whenComplete((done, failure) -> end.run());
-            return source;
-        });
+        Source<ByteString, NotUsed> events = text.via(connection.<ByteString>flow())
+                .watchTermination((source, ended) -> {
+                    started.complete(true);
+                    var unused = ended.whenComplete((done, failure) -> end.run());
+                    return source;
+                });
         // Pekko HTTP drops a response without running its stream if the connection has closed.
         var unused = started.completeOnTimeout(false, START_SECONDS_MAX, TimeUnit.SECONDS)
                 .thenAccept(running -> {
@@ -159,15 +163,14 @@ final class EventStream {
                 .thenApply(answer -> event(query, answer))
                 .exceptionallyCompose(failure -> afterFailure(position.version(), Failures.cause(failure)))
                 .thenComposeAsync(
-                        reached -> next(query, authorized(query, reached)),
+                        reached -> next(query, authorized(reached)),
                         api.system().dispatcher());
     }
 
     /** A revoked token must not keep its stream. */
-    private Position authorized(Query<?> query, Position reached) {
+    private Position authorized(Position reached) {
         try {
-            String caller = exchange.caller().reauthenticate();
-            operation.forEachRequest(query, each -> api.access().authorize(caller, each));
+            exchange.verifyAccess();
             return reached;
         } catch (RuntimeException refused) {
             return Position.of(null, event(refused));
@@ -175,7 +178,7 @@ final class EventStream {
     }
 
     private CompletionStage<Position> afterFailure(@Nullable String version, Throwable cause) {
-        if (cause instanceof Refusal) {
+        if (cause instanceof Refusal && !exchange.evicted().isDone()) {
             // There is no room for the event, so the stream asks again for the latest answer. If instead the
             // caller has lost its partition, the check that follows ends the stream.
             return CompletableFuture.supplyAsync(() -> Position.of(version, KEEP_ALIVE), AFTER_A_PAUSE);

@@ -8,22 +8,24 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.ClientDetails;
 import io.murmuration.machine.internal.FromCaller;
+import io.murmuration.machine.internal.Partitions;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's calls of the group, each of which it confines to the caller's partitions. It knows how far its command
- * has come, and can end its wait. Thread-safe.
+ * One request's calls of the group, each of which it confines to the caller's partitions. After a wait, it checks the
+ * caller's access again. It knows how far its command has come, and can end its wait. Thread-safe.
  */
 final class Exchange {
     /**
@@ -42,6 +44,12 @@ final class Exchange {
         private static final long serialVersionUID = 1L;
     }
 
+    /** Learns whom each call counts toward before it is made, and may throw a {@link Refusal}. */
+    interface Slot {
+        /** {@code partition} is null if the machine has none, or the request does not wait. */
+        void assign(int shard, @Nullable String partition);
+    }
+
     private final CallTimeout callTimeout;
 
     private final GroupClient client;
@@ -53,9 +61,14 @@ final class Exchange {
     private Problem.Outcome outcome = Problem.Outcome.NOT_APPLIED;
     private @Nullable CompletableFuture<?> wait;
     private boolean interrupted;
+    private final List<Object> authorized = new CopyOnWriteArrayList<>();
+
+    /** Whether a wait has begun since access was last checked. */
     private volatile boolean waited;
+
     private final CompletableFuture<Void> callerClosed = new CompletableFuture<>();
-    private volatile IntConsumer slot = shard -> {};
+    private volatile Slot slot = (shard, partition) -> {};
+    private final CompletableFuture<Refusal> evicted = new CompletableFuture<>();
     private final AtomicLong bodyBytes = new AtomicLong();
     private boolean aborted;
     private boolean answered;
@@ -77,6 +90,18 @@ final class Exchange {
         return caller;
     }
 
+    /** Throws a {@link Refusal} unless the caller may make this request, which {@link #verifyAccess} asks again. */
+    void authorize(Object request) {
+        caller.access().authorize(caller.name(), request);
+        authorized.add(request);
+    }
+
+    /** Repeats all checks after a wait, during which a token can expire, or a role be withdrawn. */
+    void verifyAccess() {
+        caller.verify(authorized);
+        waited = false;
+    }
+
     Duration timeout() {
         return options.timeout();
     }
@@ -91,13 +116,17 @@ final class Exchange {
         return bodyBytes;
     }
 
-    /** Sets what learns the shard of each call before it is made, and may throw a {@link Refusal}. */
-    void onShard(IntConsumer assign) {
-        slot = assign;
+    void occupy(Slot taken) {
+        slot = taken;
     }
 
-    void assignTo(int shard) {
-        slot.accept(shard);
+    void assignTo(int shard, @Nullable String partition) {
+        slot.assign(shard, partition);
+    }
+
+    /** Completes when this request has lost its slot. Its wait then fails with that refusal, as do later calls. */
+    CompletableFuture<Refusal> evicted() {
+        return evicted;
     }
 
     boolean waits() {
@@ -200,19 +229,22 @@ final class Exchange {
     }
 
     private <T> CompletionStage<T> confinedWait(Query<?> query, Supplier<CompletableFuture<T>> start) {
+        boolean streams = response.isDone();
         CompletionStage<T> ended = confined(query, () -> interruptible(start));
-        return caller.isScoped()
-                ? ended.thenApply(answer -> {
-                    confine(query);
-                    return answer;
-                })
-                : ended;
+        // A timeout or a failure tells something about the answer too. A stream checks on its own thread.
+        return streams
+                ? ended
+                : ended.handle((answer, failure) -> {
+                            verifyAccess();
+                            caller.confine(query);
+                            return ended;
+                        })
+                        .thenCompose(verified -> verified);
     }
 
     private void confine(Object request) {
-        // Credentials can expire during a wait. A stream, which has responded, checks them before each event.
-        if (waited && caller.isScoped() && !response.isDone()) {
-            caller.reauthenticate();
+        if (waited) {
+            verifyAccess();
         }
         caller.confine(request);
         assignFor(request);
@@ -220,7 +252,11 @@ final class Exchange {
 
     /** Counts this request toward the shard of a command or query, or throws a {@link Refusal}. */
     void assignFor(Object request) {
-        assignTo(client instanceof ClientDetails details ? details.shardFor(request) : 0);
+        if (client instanceof ClientDetails details) {
+            assignTo(details.shardFor(request), waits() ? Partitions.payerOf(details.machine(), request) : null);
+        } else {
+            assignTo(0, null);
+        }
     }
 
     /** Starts a wait that {@link #interrupt} cancels. */
@@ -231,9 +267,14 @@ final class Exchange {
 
     private <T> CompletionStage<T> blamingCaller(CompletionStage<T> call) {
         return call.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                callerClosed.isDone() && Failures.cause(failure) instanceof CancellationException
-                        ? new CallerClosed()
-                        : failure));
+                Failures.cause(failure) instanceof CancellationException ? whyCancelled(failure) : failure));
+    }
+
+    private Throwable whyCancelled(Throwable cancellation) {
+        if (evicted.isDone()) {
+            return evicted.join();
+        }
+        return callerClosed.isDone() ? new CallerClosed() : cancellation;
     }
 
     private <T> CompletionStage<T> startWait(Supplier<CompletableFuture<T>> start) {

@@ -3,6 +3,7 @@ package io.murmuration.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.Feed;
+import io.murmuration.FeedException;
 import io.murmuration.actor.feed.FeedCursor;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ final class FeedMerge {
 
     private final List<Lane> lanes = new ArrayList<>();
     private final List<String> offsets;
-    private final Caller caller;
+    private final FeedFilter filter;
     private final BodyBudget budget;
     private final Executor dispatcher;
     private final KillSwitch connection;
@@ -82,16 +83,23 @@ final class FeedMerge {
     private long skippedBytes;
 
     FeedMerge(
-            ActorSystem system, Caller caller, List<SharedShard> shards, List<String> offsets, KillSwitch connection) {
+            ActorSystem system,
+            FeedFilter filter,
+            List<SharedShard> shards,
+            List<String> offsets,
+            KillSwitch connection) {
         shards.forEach(shard -> lanes.add(new Lane(lanes.size(), shard)));
         this.offsets = new ArrayList<>(offsets);
-        this.caller = caller;
+        this.filter = filter;
         this.budget = BodyBudget.of(system);
         this.dispatcher = system.dispatcher();
         this.connection = connection;
     }
 
-    /** Returns the offsets once each shard has confirmed its own, so that no id contains newest or oldest. */
+    /**
+     * Returns the offsets once each shard has confirmed its own, so that no id contains newest. A caller that sees only
+     * some partitions may have none in a silent shard, so that one's offset is confirmed when it is read.
+     */
     synchronized CompletableFuture<List<String>> open() {
         CompletableFuture<?>[] reads = new CompletableFuture<?>[OPENING_READS_MAX];
         Arrays.fill(reads, CompletableFuture.completedFuture(null));
@@ -110,8 +118,27 @@ final class FeedMerge {
     }
 
     private synchronized CompletableFuture<Void> confirm(Lane lane) {
-        FeedCursor<?> cursor = use(lane, lane.shard.events(offsetOf(lane), 1));
-        return cursor.next().thenRun(() -> moveTo(lane, cursor.pageStart().toString()));
+        FeedCursor<?> cursor = eventsOf(lane, 1);
+        boolean mayLag =
+                !filter.seesAll() && lanes.size() > 1 && !offsetOf(lane).equals(Feed.NEWEST);
+        CompletableFuture<String> start = cursor.next().thenApply(items -> startOf(cursor, items));
+        if (mayLag) {
+            var unused = start.completeOnTimeout(offsetOf(lane), READ_TURN_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        return start.thenAccept(offset -> {
+            cursor.close();
+            moveTo(lane, offset);
+        });
+    }
+
+    private FeedCursor<?> eventsOf(Lane lane, int bytes) {
+        FeedCursor<?> cursor = use(lane, lane.shard.events(offsetOf(lane), bytes));
+        return filter.seesAll() ? cursor : cursor.passingDropped(lane.shard.partitions, filter::sees);
+    }
+
+    /** The offset before a cursor's first page, which is past the requested one if it has passed dropped events. */
+    private static String startOf(FeedCursor<?> cursor, List<?> items) {
+        return (items.isEmpty() ? cursor.offset() : cursor.pageStart()).toString();
     }
 
     /** Completes when there is something to send. Call it only after the previous batch has been sent. */
@@ -177,7 +204,7 @@ final class FeedMerge {
             Object end = lane.shard.end();
             EventCache.Event event = lane.reading ? null : lane.shard.cachedAfter(offsetOf(lane));
             if (event != null) {
-                if (!caller.sees(event.partition())) {
+                if (!filter.sees(event.partition())) {
                     moveTo(lane, event.offset());
                     skippedBytes += event.bytes();
                 } else if (!addEvent(lane, event, text)) {
@@ -204,6 +231,12 @@ final class FeedMerge {
 
     /** Returns false if the batch or the budget has no room for it. */
     private boolean addEvent(Lane lane, EventCache.Event event, ByteArrayOutputStream text) {
+        if (event.unreadable()) {
+            if (text.size() > 0) {
+                return false;
+            }
+            throw new FeedException(FeedException.Reason.UNREADABLE, new String(event.text(), UTF_8));
+        }
         String before = offsets.set(lane.index, event.offset());
         byte[] id = ("id: " + FeedIds.of(offsets) + "\n").getBytes(UTF_8);
         if (text.size() + id.length + event.text().length <= BodyBudget.SMALL_BYTES) {
@@ -266,10 +299,12 @@ final class FeedMerge {
         // Pages shrink while the cache drops them faster than this caller takes them.
         pageBytes = lane.withinPage ? PAGE_BYTES_MIN : Math.min(SharedShard.PAGE_BYTES, 2 * pageBytes);
         Object end = lane.shard.end();
-        String after = offsetOf(lane);
-        return use(lane, lane.shard.events(after, pageBytes)).next().thenAccept(items -> {
+        FeedCursor<?> cursor = eventsOf(lane, pageBytes);
+        return cursor.next().thenAccept(items -> {
+            String after = startOf(cursor, items);
             lane.shard.cache(after, items);
             synchronized (this) {
+                skippedBytes += after.equals(offsets.set(lane.index, after)) ? 0 : 1;
                 lane.emptyAt = items.isEmpty() ? end : null;
             }
         });

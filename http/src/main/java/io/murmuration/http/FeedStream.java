@@ -4,6 +4,7 @@ import io.murmuration.Feed;
 import io.murmuration.FeedException;
 import io.murmuration.http.json.QueryParameters;
 import io.murmuration.machine.internal.ClientDetails;
+import io.murmuration.machine.internal.Partitions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Answers one request for the feed of a shard or of a whole service, with server-sent events. */
 final class FeedStream {
     static final String SHARD = "shard";
+    static final String PARTITION = "partition";
     static final String AFTER = "after";
 
     private final Definition api;
@@ -35,6 +37,7 @@ final class FeedStream {
     private final FeedMerge merge;
     private final Exchange exchange;
     private final int shard;
+    private final @Nullable String payer;
     private final SharedKillSwitch connection = KillSwitches.shared("feed");
 
     // Used by one stage at a time.
@@ -53,8 +56,24 @@ final class FeedStream {
                 new QueryParameters(request.getUri().rawQueryString().orElse(""));
         OptionalInt shard = parameters.takeNumber(SHARD, shards - 1);
         String given = parameters.takeText(AFTER).orElse(Feed.START);
+        Partitions partitions = all.get(0).partitions;
+        Optional<String> partition = partitions.isDeclared() ? parameters.takeText(PARTITION) : Optional.empty();
         if (!parameters.isEmpty()) {
-            throw new Refusal(Problem.Code.INVALID, "This path has only the parameters shard and after.");
+            throw new Refusal(
+                    Problem.Code.INVALID,
+                    "This path has only the parameters " + (partitions.isDeclared() ? "partition, " : "")
+                            + "shard and after.");
+        }
+        if (partition.isPresent()) {
+            if (shard.isPresent()
+                    || given.equals(FeedIds.STATE)
+                    || !partitions.ofKey(partition.get()).equals(partition.get())) {
+                throw new Refusal(
+                        Problem.Code.INVALID,
+                        "The parameter partition takes the text before a key's separator, and"
+                                + " excludes shard and after=state.");
+            }
+            shard = OptionalInt.of(((ClientDetails) api.client()).shardOfPartition(partition.get()));
         }
         if (shard.isEmpty() && shards > FeedIds.SHARDS_MAX) {
             throw new Refusal(
@@ -71,15 +90,14 @@ final class FeedStream {
             asked.add(new HttpApi.FeedRequest(
                     exposed.name(), chosen.get(at).number, offsets.get(at).equals(FeedIds.STATE)));
         }
-        authorize(caller.name());
-        this.merge = new FeedMerge(api.system(), caller, chosen, offsets, connection);
+        this.merge = new FeedMerge(
+                api.system(), new FeedFilter(caller, partition.orElse(null)), chosen, offsets, connection);
         this.exchange = new Exchange(
                 api.client(), caller, EventStream.options(request, api.settings()), CallTimeout.of(request, api), null);
         this.shard = chosen.size() == 1 ? chosen.get(0).number : ClientDetails.ALL_SHARDS;
-    }
-
-    private void authorize(String caller) {
-        asked.forEach(each -> api.access().authorize(caller, each));
+        this.payer = partitions.isDeclared() ? partition.orElseGet(caller::tenant) : null;
+        asked.forEach(exchange::authorize);
+        partition.map(Scope.OnePartition::new).ifPresent(exchange::authorize);
     }
 
     Exchange exchange() {
@@ -92,14 +110,12 @@ final class FeedStream {
         exchange.interruptible(this::open)
                 .thenAcceptAsync(
                         offsets -> {
+                            exchange.verifyAccess();
                             rest = List.of(starts(FeedIds.of(offsets))).iterator();
-                            EventStream.respond(
-                                    exchange,
-                                    Source.unfoldAsync(this, any -> next()).via(connection.<ByteString>flow()),
-                                    () -> {
-                                        exchange.interrupt();
-                                        exchange.finished().complete(null);
-                                    });
+                            EventStream.respond(exchange, Source.unfoldAsync(this, any -> next()), connection, () -> {
+                                exchange.interrupt();
+                                exchange.finished().complete(null);
+                            });
                         },
                         api.system().dispatcher())
                 .exceptionally(failure -> {
@@ -110,7 +126,7 @@ final class FeedStream {
 
     private CompletableFuture<List<String>> open() {
         try {
-            exchange.assignTo(shard);
+            exchange.assignTo(shard, payer);
         } catch (Refusal full) {
             return CompletableFuture.failedFuture(full);
         }
@@ -137,8 +153,7 @@ final class FeedStream {
                         .completeOnTimeout(false, exchange.timeout().toNanos(), TimeUnit.NANOSECONDS))
                 .thenApplyAsync(
                         arrived -> {
-                            // A token may have been revoked.
-                            authorize(exchange.caller().reauthenticate());
+                            exchange.verifyAccess();
                             if (!arrived) {
                                 merge.reportSkipped();
                             }

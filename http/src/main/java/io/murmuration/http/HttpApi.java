@@ -319,8 +319,9 @@ public final class HttpApi {
     }
 
     /**
-     * Adds a rule that each request must pass, or else gets the status 403. So must each command or query inside it. An
-     * event stream is checked again before each event.
+     * Adds a rule that each request must pass, or else gets the status 403. So must each command or query inside it,
+     * and the query of {@link #commandThenAwait}. A request is checked again after a wait, and an event stream before
+     * each event.
      *
      * @param allowed tests the caller's name, which is empty without authentication, and the command or query
      * @return this builder

@@ -260,6 +260,15 @@ final class OpenApi {
                         "The id of an event, start, oldest" + (feed.withState() ? ", newest or state." : " or newest."),
                         typed("string").put("default", "start")))
                 .add(parameter(EventStream.LAST_ID, "header", "Takes the place of after.", typed("string")));
+        if (Scope.partitionsOf(api.client()).isDeclared()) {
+            get.withArray("parameters")
+                    .add(parameter(
+                            FeedStream.PARTITION,
+                            "query",
+                            "One partition, in place of shard. The stream then has only its events, and"
+                                    + " depends on no other shard.",
+                            typed("string")));
+        }
         ObjectNode event = typed("object");
         ObjectNode fields = event.putObject("properties");
         fields.set("key", typed("string"));

@@ -1,10 +1,13 @@
 package io.murmuration.http;
 
+import io.murmuration.GroupClient;
 import io.murmuration.NotAppliedException;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.ApplicationErrors;
+import io.murmuration.machine.internal.ClientDetails;
 import io.murmuration.machine.internal.Partitions;
+import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param machine null if the client has none, so that no request has a partition
  */
 record Scope(BiPredicate<String, String> rule, @Nullable StateMachine<?> machine) {
+    /** Stands for the partition to which a caller has narrowed a feed. Only a scope decides on it. */
+    record OnePartition(String name) {}
+
+    static Partitions partitionsOf(GroupClient client) {
+        StateMachine<?> machine = client instanceof ClientDetails details ? details.machine() : null;
+        return machine == null ? Partitions.NONE : Partitions.of(machine);
+    }
+
     Partitions partitions() {
         return machine == null ? Partitions.NONE : Partitions.of(machine);
     }
@@ -40,7 +51,7 @@ record Scope(BiPredicate<String, String> rule, @Nullable StateMachine<?> machine
         if (request instanceof HttpApi.FeedRequest feed && !feed.state()) {
             return; // Its stream tests each event.
         }
-        String partition = partitionOf(request);
+        String partition = request instanceof OnePartition one ? one.name() : partitionOf(request);
         if (partition == null) {
             throw new Refusal(
                     Problem.Code.FORBIDDEN,
@@ -63,6 +74,20 @@ record Scope(BiPredicate<String, String> rule, @Nullable StateMachine<?> machine
             failure.addSuppressed(thrown);
             throw failure;
         }
+    }
+
+    /** Recognizes acme in acme/ann and in ann@acme, so that a tenant gains no slots by having many users. */
+    String tenantOf(String caller) {
+        for (String part : List.of(partitions().ofKey(caller), caller.substring(caller.lastIndexOf('@') + 1))) {
+            try {
+                if (!part.equals(caller) && allows(caller, part)) {
+                    return part;
+                }
+            } catch (IllegalStateException unknownToRule) {
+                // It was only a guess.
+            }
+        }
+        return caller;
     }
 
     boolean allows(String caller, String partition) {

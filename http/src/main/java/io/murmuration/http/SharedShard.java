@@ -3,10 +3,12 @@ package io.murmuration.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.Feed;
+import io.murmuration.FeedException;
 import io.murmuration.actor.feed.ClientFeed;
 import io.murmuration.actor.feed.FeedCursor;
 import io.murmuration.codec.ValueJson;
 import io.murmuration.http.json.FeedJson;
+import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.Partitions;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +29,7 @@ final class SharedShard {
     final int number;
     final FeedText text;
     private final ClientFeed<?> feed;
-    private final @Nullable Partitions partitions;
+    final Partitions partitions;
     private final EventCache cache;
     private final Executor dispatcher;
     private final Set<Runnable> streams = ConcurrentHashMap.newKeySet();
@@ -35,8 +37,7 @@ final class SharedShard {
     private volatile Object end = new Object();
 
     private SharedShard(Definition api, ClientFeed<?> feed, int number, FeedText text) {
-        Scope scope = api.access().scope();
-        this.partitions = scope == null ? null : scope.partitions();
+        this.partitions = Scope.partitionsOf(api.client());
         this.feed = feed;
         this.number = number;
         this.text = text;
@@ -61,7 +62,8 @@ final class SharedShard {
     }
 
     FeedCursor<?> events(String after, int pageBytes) {
-        return FeedCursor.after(feed, number, after, pageBytes);
+        FeedCursor<?> cursor = FeedCursor.after(feed, number, after, pageBytes);
+        return partitions.isDeclared() ? cursor.passingUnreadable() : cursor;
     }
 
     FeedCursor<?> state() {
@@ -72,18 +74,32 @@ final class SharedShard {
     void cache(String after, List<? extends Feed.Item<?>> items) {
         List<EventCache.Event> page = new ArrayList<>();
         for (Feed.Item<?> item : items) {
-            Feed.Event<?> event = (Feed.Event<?>) item;
-            page.add(new EventCache.Event(
-                    event.offset(),
-                    partitions == null ? null : partitions.ofKey(event.key()),
-                    text.event(event).getBytes(UTF_8),
-                    page.size() == items.size() - 1));
+            page.add(written((Feed.Event<?>) item, page.size() == items.size() - 1));
         }
         synchronized (this) {
             if (!streams.isEmpty() && !page.isEmpty()) {
                 cache.add(this, after, page);
             }
         }
+    }
+
+    /** An event that cannot be decoded or written fails only the streams that see its partition. */
+    private EventCache.Event written(Feed.Event<?> event, boolean endsPage) {
+        if (!partitions.isDeclared()) {
+            return new EventCache.Event(event.offset(), null, text.event(event).getBytes(UTF_8), endsPage, false);
+        }
+        String partition = partitions.ofKey(event.key());
+        String why;
+        try {
+            if (!(event.value() instanceof FeedException undecodable)) {
+                return new EventCache.Event(
+                        event.offset(), partition, text.event(event).getBytes(UTF_8), endsPage, false);
+            }
+            why = String.valueOf(undecodable.getMessage());
+        } catch (Throwable any) {
+            why = "The event " + event.offset() + " cannot be written as JSON. " + ApplicationErrors.caught(any);
+        }
+        return new EventCache.Event(event.offset(), partition, why.getBytes(UTF_8), endsPage, true);
     }
 
     /** Calls {@code wake} after each change of {@link #end}. */

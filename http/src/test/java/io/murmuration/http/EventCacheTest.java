@@ -22,7 +22,8 @@ final class EventCacheTest {
     private final EventCache cache = new EventCache(new Memory(80_000, used));
 
     private void add(String shard, int after, int size) {
-        cache.add(shard, "" + after, List.of(new EventCache.Event("" + (after + 1), null, new byte[size], true)));
+        cache.add(
+                shard, "" + after, List.of(new EventCache.Event("" + (after + 1), null, new byte[size], true, false)));
     }
 
     @Test

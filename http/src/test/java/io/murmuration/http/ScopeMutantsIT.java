@@ -41,14 +41,14 @@ final class ScopeMutantsIT {
                 new Mutant(
                         "an unfiltered feed",
                         "FeedMerge.java",
-                        "!caller.sees(event.partition())",
+                        "!filter.sees(event.partition())",
                         "false",
                         "streamsThatShareAFeedGetOnlyTheirOwnEvents",
                         "t1x0/a"),
                 new Mutant(
                         "an unconfined derived query",
-                        "Exchange.java",
-                        "caller.confine(request);",
+                        "Access.java",
+                        "scope.check(caller, request);",
                         "",
                         "aDerivedQueryIsConfinedAndItsRefusalTellsTheOutcome",
                         "\"200 1\""));

@@ -13,6 +13,7 @@ import io.murmuration.http.Wallets.Deposit;
 import io.murmuration.http.Wallets.Deposited;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -249,6 +250,51 @@ class ScopeTest {
         assertThat(balance("OWN/a")).isEqualTo(balance);
         names.put("ann", own + "/ann");
         assertThat(post(path, body)).isEqualTo("200 1");
+    }
+
+    @Test
+    void aStreamOfOnePartitionNeedsOnlyItsShard() throws IOException {
+        try (EventReader ann = new EventReader(server, text(FEED + "&partition=OWN"), ANN)) {
+            deposit("OTHER/a", "OWN/a");
+            assertThat(ann.keys(1)).containsExactly(own + "/a");
+            assertThat(ann.lastId).doesNotContain("_");
+        }
+        assertThat(get(FEED + "&partition=OTHER").summary()).isEqualTo(FORBIDDEN);
+        assertThat(get(FEED + "&partition=OWN/a").status()).isEqualTo(400);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/balance/events?wallet=OTHER/a", "/by-key/events?prefix=OTHER/", FEED})
+    void theTenantWithMostStreamsPaysForAnothers(String flood) throws IOException {
+        List<Wire> open = new ArrayList<>();
+        try (HttpServer small = bind("waiters-max = 6")) {
+            Wire.Reply reply;
+            do {
+                names.put("user" + open.size(), other + "/user" + open.size());
+                open.add(new Wire(small.port())
+                        .send("GET", text(flood), "", "Authorization: Bearer user" + open.size()));
+                reply = open.get(open.size() - 1).receive();
+            } while (reply.status() == 200);
+            assertThat(reply.summary()).isEqualTo("503 overloaded not-applied");
+            assertThat(open).hasSizeBetween(6, 7);
+
+            try (EventReader feed = new EventReader(small, FEED, ANN);
+                    EventReader watch = new EventReader(small, text("/balance/events?wallet=OWN/a"), ANN)) {
+                watch.next("message");
+                Wire newest = open.get(open.size() - 2);
+                StringBuilder sent = new StringBuilder();
+                for (String chunk = newest.event(); !chunk.isEmpty(); chunk = newest.event()) {
+                    sent.append(chunk);
+                }
+                assertThat(sent).contains("event: problem", "\"status\":503").doesNotContain(own + "/");
+                deposit("OWN/a");
+                assertThat(watch.next("message")).hasToString("1");
+                assertThat(feed.keys(1)).containsExactly(own + "/a");
+            }
+            for (Wire wire : open) {
+                wire.close();
+            }
+        }
     }
 
     @Test

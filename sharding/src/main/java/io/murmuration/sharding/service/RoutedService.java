@@ -155,6 +155,11 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
     }
 
     @Override
+    public int shardOfPartition(String partition) {
+        return definition.shardOf(partition);
+    }
+
+    @Override
     public int shardFor(Object request) {
         try {
             if (request instanceof Query<?> query) {

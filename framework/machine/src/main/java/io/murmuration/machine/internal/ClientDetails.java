@@ -25,6 +25,11 @@ public interface ClientDetails {
         return 0;
     }
 
+    /** The shard of a partition. */
+    default int shardOfPartition(String partition) {
+        return 0;
+    }
+
     /** Why each request of this class would fail although the group may have a function for it, or null. */
     default @Nullable String whyUnreachable(Class<?> request) {
         return null;

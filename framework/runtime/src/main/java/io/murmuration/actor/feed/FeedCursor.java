@@ -3,6 +3,7 @@ package io.murmuration.actor.feed;
 import io.murmuration.Feed;
 import io.murmuration.FeedException;
 import io.murmuration.NotAppliedException;
+import io.murmuration.core.apply.feed.DroppedPartitions;
 import io.murmuration.core.apply.feed.EventRow;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedQuery;
@@ -14,6 +15,7 @@ import io.murmuration.core.model.Blocks;
 import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.BareNumbers;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.spi.StateWrapper;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one shard's feed page by page, and retries while the shard is unavailable. Thread-safe. */
@@ -50,7 +53,7 @@ public final class FeedCursor<E> {
     private final int shard;
     private final int pageBytes;
     private final List<byte[]> parts = new ArrayList<>();
-    private final EventParts eventParts = new EventParts();
+    private EventParts eventParts = new EventParts();
     private FeedOffset offset;
     private FeedOffset pageStart = FeedOffset.START;
     private boolean caughtUp;
@@ -65,6 +68,9 @@ public final class FeedCursor<E> {
 
     /** Null unless the state is being read. */
     private @Nullable String scan;
+
+    private boolean passesUnreadable;
+    private Predicate<FeedQuery.Events> passesGap = gap -> false;
 
     private String token = "";
     private int misses;
@@ -100,6 +106,18 @@ public final class FeedCursor<E> {
         FeedCursor<E> cursor = new FeedCursor<>(feed, shard, FeedOffset.parse(offset), pageBytes);
         cursor.exact = cursor.offset.count() >= 0 && !offset.equals(Feed.START);
         return cursor;
+    }
+
+    /** Returns an event that cannot be decoded with its {@link FeedException} as the value, instead of failing. */
+    public synchronized FeedCursor<?> passingUnreadable() {
+        passesUnreadable = true;
+        return this;
+    }
+
+    /** Continues at the oldest event if the retention has provably dropped none of the partitions that it sees. */
+    public synchronized FeedCursor<E> passingDropped(Partitions rule, Predicate<String> sees) {
+        passesGap = gap -> DroppedPartitions.spare(gap, rule, sees);
+        return this;
     }
 
     /** The offset after all that was returned, or after the state that is being read. Known after the first page. */
@@ -192,6 +210,12 @@ public final class FeedCursor<E> {
     }
 
     private @Nullable List<Feed.Item<E>> eventsIn(FeedQuery.Events page) {
+        if (passesGap.test(page)) {
+            offset = page.after();
+            eventParts = new EventParts();
+            caughtUp = false;
+            return null;
+        }
         boolean otherStart = exact
                 && offset.count() == 0
                 && page.after().count() == 0
@@ -215,11 +239,7 @@ public final class FeedCursor<E> {
             FeedOffset next = new FeedOffset(offset.count() + 1, row.history());
             try {
                 items.add(new Feed.Event<>(
-                        shard,
-                        next.toString(),
-                        row.key(),
-                        Instant.ofEpochMilli(row.timeMillis()),
-                        feed.type().cast(BareNumbers.as(feed.codec().decode(row.value()), feed.type()))));
+                        shard, next.toString(), row.key(), Instant.ofEpochMilli(row.timeMillis()), valueOf(row, next)));
             } catch (Throwable any) {
                 Throwable thrown = ApplicationErrors.caught(any);
                 if (items.isEmpty()) {
@@ -238,6 +258,18 @@ public final class FeedCursor<E> {
         entries = new Entries(
                 boundaries, rows.stream().mapToLong(row -> row.length).sum());
         return items;
+    }
+
+    @SuppressWarnings("unchecked") // a cursor that passes unreadable events is a FeedCursor<?>
+    private E valueOf(EventRow row, FeedOffset next) {
+        try {
+            return feed.type().cast(BareNumbers.as(feed.codec().decode(row.value()), feed.type()));
+        } catch (Throwable any) {
+            if (!passesUnreadable) {
+                throw any;
+            }
+            return (E) unreadable("The event " + next, ApplicationErrors.caught(any));
+        }
     }
 
     private FeedException gap(FeedQuery.Events page) {

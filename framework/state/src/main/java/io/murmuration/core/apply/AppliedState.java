@@ -21,6 +21,7 @@ import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.PendingUpgrade;
 import io.murmuration.machine.spi.EntityState;
 import java.util.List;
@@ -76,7 +77,9 @@ public final class AppliedState<S> {
         this.chain = new OutcomeChain(blueprint.shape(), blueprint.shapeWithActions(), settings.epochEntries());
         this.history = new WatchHistory(codec, blueprint.id(), settings.watchBytes());
         this.sessions = new Sessions(settings.sessions());
-        this.feed = publishing == null || !blueprint.stored() ? null : new FeedRows(new FeedTable(store), publishing);
+        this.feed = publishing == null || !blueprint.stored()
+                ? null
+                : new FeedRows(new FeedTable(store), publishing, Partitions.of(blueprint.machine()));
         this.evaluator = new Evaluator<>(blueprint, this);
         this.applier = new EntryApplier(this, codec::contents);
         this.schema = EntityState.in(initial) == null ? null : new ReplicaSchema(blueprint.machine(), codec, store);

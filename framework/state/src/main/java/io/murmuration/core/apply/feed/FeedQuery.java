@@ -34,7 +34,7 @@ public sealed interface FeedQuery<R> extends Query<R> {
      *
      * @param after the offset before them, or before the oldest if the requested one is not retained
      * @param end how many events have been published
-     * @param rows see {@link EventRow}
+     * @param rows see {@link EventRow}, or for a trimmed offset {@link DroppedPartitions}
      * @param partOf present if the only row is a part of an event
      */
     record Events(Presence presence, FeedOffset after, long end, List<byte[]> rows, Optional<Large> partOf) {

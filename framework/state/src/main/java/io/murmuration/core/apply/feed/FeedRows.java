@@ -10,6 +10,7 @@ import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.Partitions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -62,7 +63,16 @@ public final class FeedRows {
 
     private boolean droppedEarly;
 
+    private final Partitions partitions;
+    private DroppedPartitions dropped;
+
     public FeedRows(FeedTable table, MachineOptions.Publishing declared) {
+        this(table, declared, Partitions.NONE);
+    }
+
+    public FeedRows(FeedTable table, MachineOptions.Publishing declared, Partitions partitions) {
+        this.partitions = partitions;
+        this.dropped = new DroppedPartitions(partitions, first);
         this.table = table;
         this.projections = new Projections(table);
         this.millisMax = declared.time().toMillis();
@@ -83,6 +93,7 @@ public final class FeedRows {
         first = new FeedOffset(head.number(), head.number());
         firstPosition = head.number();
         history = FeedHistory.read(head);
+        dropped = new DroppedPartitions(partitions, first);
         end = first;
         endPosition = firstPosition;
         latestIndex = 0;
@@ -237,6 +248,7 @@ public final class FeedRows {
             table.replace(FeedTable.event(first.count()), stored.length, Row.DELETED, index);
             first = new FeedOffset(first.count() + 1, event.history());
             firstPosition += sizeOf(stored);
+            dropped.add(event.key(), first);
             return true;
         });
         storeHead(index);
@@ -269,8 +281,9 @@ public final class FeedRows {
             after = first;
         }
         if (after.count() < first.count()) {
-            Presence presence = history.excludes(after, end) ? Presence.LOST : Presence.TRIMMED;
-            return new FeedQuery.Events(presence, first, end.count(), List.of());
+            return history.excludes(after, end)
+                    ? new FeedQuery.Events(Presence.LOST, first, end.count(), List.of())
+                    : new FeedQuery.Events(Presence.TRIMMED, first, end.count(), dropped.after(after, history));
         }
         if (after.count() > end.count() || after.history() != historyAt(after.count())) {
             return new FeedQuery.Events(Presence.LOST, first, end.count(), List.of());
