@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.murmuration.Feed;
 import io.murmuration.actor.feed.Target;
 import io.murmuration.http.json.FeedJson;
 import io.murmuration.projection.Orders.OrderEvent;
@@ -20,6 +21,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -152,6 +154,61 @@ final class KafkaTargetIT {
         assertThatThrownBy(() -> target.write(open(target), "1", true, order(1)))
                 .hasMessageContainingAll("max.message.bytes of the topic small", "max.request.size", "buffer.memory")
                 .hasRootCauseInstanceOf(RecordTooLargeException.class);
+    }
+
+    @Test
+    void aRaisedRequestSizeAdmitsARecordThatExceedsTheDefaultBuffer() throws Exception {
+        String topic = create("large", Map.of("max.message.bytes", "4194304"));
+        var large = List.<Feed.Item<OrderEvent>>of(new Feed.State<>(0, "", "k", "", "", "x".repeat(3_500_000)));
+        Target<OrderEvent> refusing = target("large", topic);
+        assertThatThrownBy(() -> refusing.write(open(refusing), "1", true, large))
+                .hasMessageContaining("at least 4194304");
+
+        settings.put("max.request.size", "4194304");
+        Target<OrderEvent> target = target("large", topic);
+        target.write(open(target), "1", true, large);
+
+        assertThat(open(target("large", topic))).isEqualTo("1");
+    }
+
+    @Test
+    void aBrokerThatIsDownGetsAReplicaOfTheOffsets() throws Exception {
+        try (Server first = Server.kafka("broker.session.timeout.ms=4000", "broker.heartbeat.interval.ms=500");
+                Admin cluster = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + first.port))) {
+            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
+            String voters = cluster.describeConfigs(List.of(broker))
+                    .all()
+                    .get()
+                    .get(broker)
+                    .get("controller.quorum.voters")
+                    .value();
+            try (Server second = Server.kafka(
+                    "process.roles=broker",
+                    "node.id=2",
+                    "listeners=PLAINTEXT://127.0.0.1:${port}",
+                    "controller.quorum.voters=" + voters)) {
+                await().atMost(LONG)
+                        .until(() -> cluster.describeCluster().nodes().get().size() == 2);
+                second.stop();
+            }
+            try (Admin after = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + first.port))) {
+                await().atMost(LONG)
+                        .until(() -> after.describeCluster().nodes().get().size() == 1);
+
+                KafkaOffsets.requireTopic(after, "unused");
+
+                await().atMost(LONG)
+                        .ignoreExceptions()
+                        .untilAsserted(() -> assertThat(after.describeTopics(List.of(KafkaOffsets.TOPIC))
+                                        .allTopicNames()
+                                        .get()
+                                        .get(KafkaOffsets.TOPIC)
+                                        .partitions()
+                                        .get(0)
+                                        .replicas())
+                                .hasSize(2));
+            }
+        }
     }
 
     @Test

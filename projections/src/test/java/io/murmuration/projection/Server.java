@@ -81,6 +81,7 @@ final class Server implements AutoCloseable {
         return new Server(port, folder, user, "QUIT");
     }
 
+    /** Further settings override the usual ones, and may use {@code ${port}}. */
     static Server kafka(String... more) throws IOException {
         Path folder = Files.createTempDirectory("kafka");
         List<Integer> ports = FreePorts.take(2);
@@ -98,7 +99,10 @@ final class Server implements AutoCloseable {
     log.cleaner.dedupe.buffer.size=2097152
     %4$s
     """.formatted(
-                                ports.get(0), ports.get(1), folder, String.join("\n", more)))
+                        ports.get(0),
+                        ports.get(1),
+                        folder,
+                        String.join("\n", more).replace("${port}", ports.get(0).toString())))
                 .toString();
         Nodes.run(0, Nodes.java("kafka.tools.StorageTool", "format", "-t", "MkU3OEVBNTcwNTJENDM2Qk", "-c", settings));
         return new Server(ports.get(0), folder, Nodes.java("kafka.Kafka", settings), "KILL");
