@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.Group;
 import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.sharding.ShardSettings;
@@ -102,6 +103,20 @@ final class PartitionMoveTest extends DataFiles {
                         .isEqualTo(31L);
             }
         }
+    }
+
+    @Test
+    void movedKeysCountAgainstThePartitionsOfTheNewRule() throws IOException {
+        Application target = RELEASES.get(":");
+        Path backup = paid(empty(RELEASES.get("/"), 3), true).backUp(next());
+        FoldedService service = empty(target, 1);
+        service = service.restore(move(target, backup, service.layout, false));
+        service.pass(0, 1);
+
+        IdempotencyKeys.Share largest = service.shards.get(0).managed().keys.largestShare();
+        assertThat(largest.name()).matches("t[0-7]/eu:");
+        assertThat(largest.keyBytes())
+                .isEqualTo(IdempotencyKeys.sizeOf(PAYMENTS.get(0).id()));
     }
 
     @Test

@@ -8,6 +8,7 @@ final class RowMutants {
     private static final String ON_DISK = "io.murmuration.testkit.sim.node.PendingRowsTest#";
     private static final String KEYS = "core/apply/rows/RowKeys.java";
     private static final String KEY_READS = "io.murmuration.testkit.sim.node.KeyReadsTest#";
+    private static final String PARTITION_KEYS = "io.murmuration.testkit.sim.node.PartitionKeysTest#";
 
     private RowMutants() {}
 
@@ -44,6 +45,31 @@ final class RowMutants {
                         .withEntities("LOSS")
                         .caughtBy("KEY_ONCE")
                         .from(10),
+                Mutant.of("smallest partition loses its keys", SOURCE, "a quiet tenant's retry is applied twice")
+                        .patch(
+                                "core/apply/rows/PartitionRanking.java",
+                                "Long.MAX_VALUE - rounded(bytes)",
+                                "rounded(bytes)")
+                        .withFaults(SimulatorTrial.LEDGER + "LOSS")
+                        .caughtBy("MANAGED_STATE", "KEY_ONCE"),
+                Mutant.of("evicted keys forgotten by a restart", SOURCE, "expiry meets a missing row")
+                        .patch(KEYS, "counters.partitions().gapBytes()", "0")
+                        .caughtByUnitTest(PARTITION_KEYS + "theOldestKeysOutlastEveryKindOfNoise"),
+                Mutant.of("failed command has no partition", SOURCE, "one tenant's failures evict another's")
+                        .patch(
+                                "core/apply/leader/SpeculativeState.java",
+                                "payloadFor(next.entry().payload(),",
+                                "payloadFor(entry.payload(),")
+                        .caughtByUnitTest(PARTITION_KEYS + "theOldestKeysOutlastEveryKindOfNoise"),
+                Mutant.of("replies evicted across partitions", SOURCE, "a quiet tenant's retry gets no reply")
+                        .patch(
+                                KEYS,
+                                "if (partitioned) {\n            evictRepliesByPartition",
+                                "if (false) {\n            evictRepliesByPartition")
+                        .caughtByUnitTest(PARTITION_KEYS + "largeRepliesEvictOnlyThoseOfTheirPartition"),
+                Mutant.of("largest partition takes the reserve", SOURCE, "a quiet tenant is refused")
+                        .patch("core/apply/leader/KeyAccounts.java", "2 * own.keyBytes() <= free", "0 <= free")
+                        .caughtByUnitTest(PARTITION_KEYS + "onlyLargePartitionsAreRefusedAndLearnNothingAboutOthers"),
                 Mutant.of("keys not moved to rows", SOURCE, "a retry after the upgrade is applied twice")
                         .patch("core/apply/ManagedTables.java", "drain(oldKeys, ((RowKeys) keys)::adopt);", "")
                         .caughtByUnitTest(ON_DISK + "theActivationMovesEverythingAndRepeatsNoDelivery"));

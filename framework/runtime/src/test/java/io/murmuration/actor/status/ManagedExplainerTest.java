@@ -251,6 +251,12 @@ final class ManagedExplainerTest {
     }
 
     @Test
+    void thePartitionThatPaysForFullKeysIsNamed() {
+        keyLimit = new ManagedView.KeyLimit(ManagedState.Retention.INITIAL, true, false, true, false, true, "acme/");
+        assertThat(only(Kind.KEYS_FULL)).contains("The largest is \"acme\".");
+    }
+
+    @Test
     void aLimitThatMemoryHasLoweredNeedsMoreHeap() {
         keyLimit = new ManagedView.KeyLimit(ManagedState.Retention.INITIAL, true, false, false, true, true);
 

@@ -2,6 +2,7 @@ package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.feed.FeedRows;
+import io.murmuration.core.apply.rows.RowKeys;
 import io.murmuration.core.apply.tables.HeapTimers;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.MachineOptions;
@@ -36,6 +37,7 @@ public final class HeapData {
         if (!(managed.timers instanceof HeapTimers timers)) {
             // The table's bytes include their two rows each, but its size counts only entities.
             long rows = 2 * ((long) managed.timers.count() + managed.effects.count() + managed.keys.count());
+            rows += managed.keys instanceof RowKeys keys ? keys.partitionRows() : 0;
             return holdsItems(state) ? of(state.table()) + ROW_OVERHEAD * rows : 0;
         }
         long bytes = timers.bytes() + managed.effects.bytes() + managed.keys.bytes();

@@ -38,29 +38,40 @@ public final class Tenants implements Workload {
     private final int shards;
     private final int backlog;
     private final boolean rejects;
+    private final boolean fewKeys;
+    private final boolean refusesKeys;
 
-    /** Chooses the number of tenants and shards, the limit of the backlog, and whether folds throw. */
+    /** Chooses the number of tenants and shards, the limits of effects and keys, and whether folds throw. */
     public Tenants(long seed) {
         SimRandom random = SimRandom.named(seed, "tenants");
         this.tenants = ALL.subList(0, random.nextInt(2, ALL.size() + 1));
         this.shards = random.nextInt(2, 4);
         this.backlog = random.nextBoolean() ? 40 : 200;
         this.rejects = random.nextBoolean();
+        this.fewKeys = random.nextBoolean();
+        this.refusesKeys = random.chance(0.3);
     }
 
     public StateMachine<? extends Entities<?>> machine() {
-        return ledger();
+        return ledger(fewKeys);
     }
 
-    private StateMachine<Entities<Account>> ledger() {
+    private StateMachine<Entities<Account>> ledger(boolean limitsKeys) {
         EntityBuilder<Account> builder =
                 Ledger.builder().limitingEffects(backlog, 64L << 20).retainingKeys(Duration.ofSeconds(3));
+        if (limitsKeys) {
+            builder.retainingKeys(Duration.ofSeconds(3), 4_096);
+        }
+        if (limitsKeys && refusesKeys) {
+            builder.refusingKeysWhenFull();
+        }
         return (rejects ? builder.rejectingOnException() : builder).build();
     }
 
     public ShardedGroup<?> service() {
+        // Its checks need the history in each reply, which a full table would drop.
         return ShardedGroup.of(
-                "ledger", ledger(), ShardSettings.ofShards(shards).withReplicationFactor(3));
+                "ledger", ledger(false), ShardSettings.ofShards(shards).withReplicationFactor(3));
     }
 
     /** {@return whether each tenant is in one shard, and each payment has arrived or was refunded} */

@@ -89,6 +89,11 @@ public final class RowKeys implements IdempotencyKeys {
         return oldest.heapBytes();
     }
 
+    /** Estimates the rows that list the keys by partition: a link for each, and its part of the others. */
+    public long partitionRows() {
+        return partitioned ? 2L * count : 0;
+    }
+
     public RowCounters.OfKeys counters() {
         return new RowCounters.OfKeys(
                 first,
