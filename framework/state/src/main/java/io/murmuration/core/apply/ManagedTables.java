@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +52,7 @@ public final class ManagedTables {
      * What each partition has set aside in the reserve under this node's leadership, if any has. It is not replicated,
      * and the copies for dry runs share it.
      */
-    public AtomicReference<@Nullable PartitionUse> setAsideInReserve = new AtomicReference<>();
+    public PartitionUse setAsideInReserve = new PartitionUse();
 
     /** On the leader, receives the name of each effect key whose parked timers may be able to fire. */
     @Nullable

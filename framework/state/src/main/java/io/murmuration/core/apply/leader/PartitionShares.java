@@ -118,9 +118,9 @@ final class PartitionShares {
 
     /** Whether an entry's command may be set aside. It is counted if that takes the reserve. */
     boolean setsAside(PreparedEntry next, GrowthCheck growth) {
-        var shared = state.managed().setAsideInReserve;
+        PartitionUse setAside = state.managed().setAsideInReserve;
         if (growth.maySetAside(state)) {
-            shared.set(null);
+            setAside.clear();
             return true;
         }
         Encoded command = next.timer() == null ? next.command() : next.timer().command();
@@ -131,8 +131,6 @@ final class PartitionShares {
         if (partition == null) {
             return false;
         }
-        PartitionUse setAside = Objects.requireNonNullElseGet(shared.get(), PartitionUse::new);
-        shared.set(setAside);
         boolean small = isSmall(setAside.of(partition).bytes(), (double) growth.setAsideReserve(state));
         if (small) {
             setAside.add(partition, 1, HeapData.ofItem(partition, command));

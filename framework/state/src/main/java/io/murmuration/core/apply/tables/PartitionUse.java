@@ -12,24 +12,28 @@ public final class PartitionUse {
     private static final int WIDTH_BITS = 9;
     private static final int WIDTH = 1 << WIDTH_BITS;
 
-    private final int[] counts;
-    private final long[] bytes;
-
-    public PartitionUse() {
-        this(new int[ROWS * WIDTH], new long[ROWS * WIDTH]);
-    }
-
-    private PartitionUse(int[] counts, long[] bytes) {
-        this.counts = counts;
-        this.bytes = bytes;
-    }
+    // Both are empty until the first item is added.
+    private int[] counts = {};
+    private long[] bytes = {};
 
     public PartitionUse copy() {
-        return new PartitionUse(counts.clone(), bytes.clone());
+        PartitionUse copy = new PartitionUse();
+        copy.counts = counts.clone();
+        copy.bytes = bytes.clone();
+        return copy;
+    }
+
+    public void clear() {
+        counts = new int[0];
+        bytes = new long[0];
     }
 
     /** Adds an item of this size, or with -1 subtracts it. */
     public void add(String partition, int sign, long size) {
+        if (counts.length == 0) {
+            counts = new int[ROWS * WIDTH];
+            bytes = new long[ROWS * WIDTH];
+        }
         long hash = hashOf(partition);
         for (int row = 0; row < ROWS; row++) {
             counts[cell(hash, row)] += sign;
@@ -38,6 +42,9 @@ public final class PartitionUse {
     }
 
     public QueueSize of(String partition) {
+        if (counts.length == 0) {
+            return new QueueSize(0, 0);
+        }
         long hash = hashOf(partition);
         int count = Integer.MAX_VALUE;
         long size = Long.MAX_VALUE;
@@ -52,7 +59,7 @@ public final class PartitionUse {
     public QueueSize largest() {
         int count = 0;
         long size = 0;
-        for (int at = 0; at < WIDTH; at++) {
+        for (int at = 0; at < Math.min(WIDTH, counts.length); at++) {
             count = Math.max(count, counts[at]);
             size = Math.max(size, bytes[at]);
         }
