@@ -168,9 +168,9 @@ final class Leader {
 
     void propose(String node, Propose proposed, Moment at) {
         clocks = at;
-        boolean early = awaitsActivation(proposed, at.nanos());
-        Propose message = early ? proposed : known(node, proposed, at.nanos());
-        if (early || overloaded(Proposals.size(message), at)) {
+        Propose known = awaitsActivation(proposed, at.nanos()) ? null : known(node, proposed, at.nanos());
+        Propose message = known == null ? proposed : known;
+        if (known == null || overloaded(Proposals.size(message), at)) {
             List<Long> sequences = new ArrayList<>(message.proposals().size());
             message.proposals().forEach(proposal -> sequences.add(proposal.sequence()));
             refuse(node, overload(message.gatewayId(), message.batch(), sequences, Proposals.size(message), at));
@@ -243,8 +243,11 @@ final class Leader {
                 && versions.carry(state.members(), command, peer -> releases.limitsCommands(peer, now));
     }
 
-    /** Refuses the commands that cannot be decoded: replicas never skip a committed entry, so one would stop them. */
-    private Propose known(String node, Propose message, long now) {
+    /**
+     * Refuses the commands that cannot be decoded: replicas never skip a committed entry, so one would stop them.
+     * Returns null if another voter is to take over and decode them.
+     */
+    private @Nullable Propose known(String node, Propose message, long now) {
         List<Long> unknown = new ArrayList<>(0);
         List<Long> inactive = new ArrayList<>(0);
         for (Proposal each : message.proposals()) {
@@ -252,6 +255,10 @@ final class Leader {
             if (!isActive(command) || losesCaller(each)) {
                 inactive.add(each.sequence());
             } else if (!isKnown(command, now)) {
+                if (SystemCommand.of(command) == null
+                        && rollout.leavesToOthers(node, KeyedCommand.commandOf(command), now)) {
+                    return null;
+                }
                 (SystemCommand.of(command) == null ? unknown : inactive).add(each.sequence());
             }
         }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -61,7 +62,17 @@ final class MemberReleases {
     }
 
     boolean lacksTypes(Peer member) {
-        return !types.lackedBy(member).isEmpty();
+        return !lackedBy(member).isEmpty();
+    }
+
+    /** A required field counts only for an old voter. In a new release it is a mistake, which that must report. */
+    private Set<String> lackedBy(Peer member) {
+        if (state.fit().isAdopted() || fitOf(member).isUnadopted()) {
+            return types.lackedBy(member);
+        }
+        Set<String> all = new TreeSet<>(types.lackedBy(member));
+        all.addAll(types.incompleteFor(member));
+        return all;
     }
 
     /** Whether a member has given way to this node's release. */
@@ -124,6 +135,29 @@ final class MemberReleases {
         return replication.answers(member, now)
                 && !(state.fit().isAdopted() && fitOf(member).isUnadopted())
                 && (!state.members().votes(member) || protectedAt(now).test(member));
+    }
+
+    /**
+     * The voters that should lead if this node cannot decode a command. A release that is not adopted leaves it to the
+     * one that is. Between releases with the same types, only the sender is known to accept the value.
+     */
+    List<String> decoders(String sender, long now) {
+        return otherVoters().stream()
+                .filter(peer -> hasAnnounced(peer) && replication.answers(peer, now) && !stalled.contains(peer))
+                .filter(peer -> !readsLess(peer))
+                .filter(peer -> releaseOf(peer).equals(own)
+                        ? peer.node().equals(sender)
+                        : state.fit().isUnadopted() && !fitOf(peer).isUnadopted())
+                .map(Peer::node)
+                .toList();
+    }
+
+    /** Whether this node, once it has given way to a voter, should not lead again while that release runs. */
+    boolean shouldYieldTo(Peer voter) {
+        return lacksTypes(voter)
+                || (state.fit().isUnadopted()
+                        && hasAnnounced(voter)
+                        && !releaseOf(voter).equals(own));
     }
 
     /** The voters that would keep the leadership if this node gave way for a value that it cannot read. */
@@ -209,7 +243,7 @@ final class MemberReleases {
                 ? !(state.fit().isUnadopted() && Quorum.reached(state.members(), runs(release.id(), running)))
                 : running.stream().anyMatch(runs(release.yieldsTo(), running));
         boolean unable = stalled.contains(voter) || (release.fit().isUnadopted() && readsLess(voter));
-        return new VoterTypes.Voter(voter.node(), types.lackedBy(voter), release.names(), returns || unable);
+        return new VoterTypes.Voter(voter.node(), lackedBy(voter), release.names(), returns || unable);
     }
 
     private Predicate<Peer> runs(String release, List<Peer> running) {

@@ -79,6 +79,24 @@ final class PartHashes {
         return lacks;
     }
 
+    /** The own fields of each type in which a member requires a field that this release does not have. */
+    static Set<String> incomplete(Set<String> own, Set<String> announced) {
+        Map<String, List<String>> theirs = parse(announced);
+        Set<String> types = new HashSet<>();
+        for (String field : announced) {
+            List<String> forms = field.indexOf(Codec.PART_SEPARATOR) < 0 || own.contains(field)
+                    ? null
+                    : theirs.get(placeOf(PartNames.ofForm(field, "")));
+            if (forms != null && !reads(forms, hashOf(PartNames.ABSENT))) {
+                types.add(PartNames.placeOf(field));
+            }
+        }
+        return own.stream()
+                .filter(part -> !PartNames.isForm(part) && !types.contains(part))
+                .filter(part -> types.contains(PartNames.placeOf(part)))
+                .collect(Collectors.toSet());
+    }
+
     private static boolean reads(List<String> known, String form) {
         return known.stream().anyMatch(each -> !Collections.disjoint(namesOf(each), namesOf(form)));
     }

@@ -27,6 +27,7 @@ final class PeerTypeSupport {
     private final Set<Peer> differing = new HashSet<>();
     private final Function<Encoded, Set<String>> partsOf;
     private final Map<Peer, Set<String>> lacking = new HashMap<>();
+    private final Map<Peer, Set<String>> incomplete = new HashMap<>();
 
     PeerTypeSupport(LogSettings settings) {
         this.own = new HashSet<>(settings.types());
@@ -39,6 +40,7 @@ final class PeerTypeSupport {
 
     /** A member has announced the names that its version knows. */
     void onAnnouncement(Peer peer, Set<String> names) {
+        incomplete.put(peer, PartHashes.incomplete(own, names));
         Set<String> lacks = new TreeSet<>(PartHashes.lacking(own, names));
         for (String name : own) {
             if (!names.contains(name) && !PartNames.isForm(name) && lists(names, name)) {
@@ -66,6 +68,11 @@ final class PeerTypeSupport {
     /** Whether a member lacks anything of this release, or has more. */
     boolean areMixed(Members members) {
         return members.everyone().anyMatch(differing::contains);
+    }
+
+    /** The fields of the values that a member cannot read, because they lack a field that it requires. */
+    Set<String> incompleteFor(Peer peer) {
+        return incomplete.getOrDefault(peer, Set.of());
     }
 
     Set<String> lackedBy(Peer peer) {

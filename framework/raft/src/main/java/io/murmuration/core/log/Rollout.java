@@ -1,5 +1,6 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -86,10 +87,7 @@ final class Rollout {
             agreedBy = members;
             return agreed;
         }
-        if (heldSince != Deadline.NEVER && now - heldSince >= (HOLD_TIMEOUTS + PAUSE_TIMEOUTS) * timeout) {
-            heldSince = Deadline.NEVER;
-        }
-        boolean mayDefer = heldSince == Deadline.NEVER || now - heldSince < HOLD_TIMEOUTS * timeout;
+        boolean mayDefer = mayDefer(now);
         List<Peer> running = releases.otherVoters().stream()
                 .filter(releases.protectedAt(now))
                 .toList();
@@ -98,6 +96,28 @@ final class Rollout {
             running.stream().filter(peer -> holdsUpCommands(peer, mayDefer)).forEach(this::askForTypes);
         }
         return releases.describe(running, mayDefer, now);
+    }
+
+    private boolean mayDefer(long now) {
+        if (heldSince != Deadline.NEVER && now - heldSince >= (HOLD_TIMEOUTS + PAUSE_TIMEOUTS) * timeout) {
+            heldSince = Deadline.NEVER;
+        }
+        return heldSince == Deadline.NEVER || now - heldSince < HOLD_TIMEOUTS * timeout;
+    }
+
+    /** Leaves a command that this node cannot decode to a voter that may. Returns whether its sender should retry. */
+    boolean leavesToOthers(String sender, Encoded command, long now) {
+        if (!state.folded().logsResults() || state.settings().knows().test(command)) {
+            return false;
+        }
+        // A voter with the same types would not know another one either, although a client on its node has sent it.
+        List<String> decoders =
+                releases.decoders(state.settings().types().contains(command.manifest()) ? sender : "", now);
+        if (decoders.isEmpty() || !mayDefer(now)) {
+            return false;
+        }
+        deferred(decoders, now);
+        return true;
     }
 
     /** Its announcement may have been lost, or be that of the release before its restart. */
@@ -120,7 +140,7 @@ final class Rollout {
 
     /** Election has chosen the target of a transfer. */
     void chosen(Peer to) {
-        if (releases.lacksTypes(to) && heldSince != Deadline.NEVER && successors.contains(to.node())) {
+        if (heldSince != Deadline.NEVER && successors.contains(to.node()) && releases.shouldYieldTo(to)) {
             state.yieldTo(releases.releaseOf(to));
         }
     }

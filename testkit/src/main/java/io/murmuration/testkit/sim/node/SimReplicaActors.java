@@ -10,6 +10,7 @@ import io.murmuration.actor.driver.LogDriver;
 import io.murmuration.actor.driver.MachineDriver;
 import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.actor.memory.EvictionShares;
+import io.murmuration.actor.replica.DecodeCheck;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
@@ -242,7 +243,8 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 environment.limits().logBytesMax(),
                 environment.limits().tailBytesMax(),
                 environment.replacesLost(),
-                command -> true,
+                new DecodeCheck(
+                        node.group().name(), node.name(), machine.blueprint().codec()),
                 machine.blueprint().codec().types(),
                 new Capabilities(
                         environment.featureLevel(node),

@@ -152,6 +152,20 @@ final class BadReleaseTest {
     }
 
     @Test
+    void aCanaryThatCannotDecodeTheOthersCommandsGivesWay() {
+        Release renamed = release("Count", "Renamed", "Tick");
+        Release sending = release("Count", "Tick", "Sent");
+        begin(sending, renamed);
+        deploy(renamed, first);
+        assertThat(group.transferTo(first).failure).isNull();
+
+        assertThat(group.ask(second, new Tick("a", "Sent")).failure).isNull();
+
+        assertThat(countOf("a")).isEqualTo(new Count(1, "Count"));
+        assertLeadershipRests();
+    }
+
+    @Test
     void aStaleNodeAfterARolloutHoldsUpNothing() {
         Release next = release("Wider", "Tick", "Count");
         begin(next, GOOD);

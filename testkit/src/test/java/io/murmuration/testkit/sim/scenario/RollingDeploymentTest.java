@@ -158,6 +158,19 @@ final class RollingDeploymentTest {
     }
 
     @Test
+    void aLeaderThatHasRemovedARequiredFieldGivesWay() {
+        Release full = withField("long");
+        Set<String> wider = new HashSet<>(full.types());
+        wider.addAll(Set.of("Count#note", "Count#note:String"));
+        Release old = new Release(writing(BASE).machine(), wider, full.fingerprint(), "");
+        begin(old, new Release(writing("Count#value").machine(), full.types(), full.fingerprint(), ""));
+
+        add();
+
+        assertThat(countOn(third)).isEqualTo(new Count(1, BASE));
+    }
+
+    @Test
     void aLeaderThatHasWidenedAFieldGivesWayOnce() {
         begin(withField("long"), withField("long", "BigDecimal"));
         add();
