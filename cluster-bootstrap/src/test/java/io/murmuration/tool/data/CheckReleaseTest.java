@@ -168,6 +168,7 @@ final class CheckReleaseTest extends DataFiles {
                     filled(FIRST, 0, 7).backUp(next()),
                     "breaking: .*Page may have fields.*accept-dropped-fields",
                     "needs a step: .*Page changes",
+                    "needs a step: This release reads values of the table pages as other values",
                     "safe: The index pages.text is removed");
         }
     }

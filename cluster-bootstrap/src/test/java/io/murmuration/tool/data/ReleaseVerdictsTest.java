@@ -5,6 +5,7 @@ import static io.murmuration.tool.data.Diaries.PAGES;
 import static io.murmuration.tool.data.Diaries.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.actor.cbor.Aliases;
 import io.murmuration.actor.cbor.Migrations;
@@ -92,6 +93,54 @@ final class ReleaseVerdictsTest extends DataFiles {
                 .index(PAGES.index("text", Page::text))
                 .kind("clocks", Diaries.clocks());
         assertLines(check(diaries.build(), backup), "needs a step: The initial entity of the first kind changes");
+    }
+
+    interface Rounding {
+        record Clock(int alarms) {
+            public Clock {
+                alarms = alarms / 10 * 10;
+            }
+        }
+    }
+
+    interface Annotated {
+        @JsonIgnoreProperties(ignoreUnknown = true)
+        record Clock(int alarms) {}
+    }
+
+    private <C> ReleaseReport checkWithClock(C initial) throws IOException {
+        var clocks = Entities.startingFrom(initial, Wind.class, Wind::clock)
+                .on(Wind.class, (clock, wind, meta) -> Applied.of(clock, 0L));
+        try (Application next = Diaries.start(withClocks(clocks), next(), alias(initial.getClass(), Clock.class))) {
+            return check(next, filled(FIRST, 0, 8).backUp(next()));
+        }
+    }
+
+    @Test
+    void reportsAConstructorThatChangesStoredValues() throws IOException {
+        assertLines(
+                checkWithClock(new Rounding.Clock(0)),
+                "needs a step: This release reads values of the kind clocks as other values.*loses alarms = 1");
+    }
+
+    @Test
+    void reportsChangedAnnotations() throws IOException {
+        assertLines(
+                checkWithClock(new Annotated.Clock(0)),
+                "needs a step: The type .*Clock changes from",
+                "needs a step: The Jackson annotations of .*Clock change");
+    }
+
+    @Test
+    void reportsAShorterRetentionOfKeys() throws IOException {
+        Path backup = filled(FIRST, 0, 8).backUp(next());
+        Function<Duration, StateMachine<?>> keeping =
+                time -> Diaries.with(PAGES, Page::text).retainingKeys(time).build();
+
+        assertLines(check(keeping.apply(Duration.ofDays(7)), backup));
+        assertLines(
+                check(keeping.apply(Duration.ofSeconds(7)), backup),
+                "needs a step: Idempotency keys were kept for PT24H.* now kept for PT7S");
     }
 
     private static StateMachine<?> withCounts(Class<?> number) {

@@ -469,6 +469,16 @@ public class GroupCodec implements Codec {
     }
 
     @Override
+    public Map<String, String> annotationHashes() {
+        AnnotationDigest digest = new AnnotationDigest(this::storedName);
+        Map<String, String> hashes = new HashMap<>();
+        for (Class<?> type : typeShapes.described()) {
+            hashes.computeIfAbsent(storedName(type), any -> ReleaseFacts.attempt(() -> digest.of(type)));
+        }
+        return hashes;
+    }
+
+    @Override
     public Predicate<Encoded> retiredReplies(Predicate<String> earlier) {
         boolean retyped = retired.anyCommandHasNewReply(earlier);
         Set<String> own = manifests.announced();

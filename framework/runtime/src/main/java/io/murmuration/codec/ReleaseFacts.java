@@ -9,6 +9,7 @@ import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.ApplicationErrors;
@@ -56,6 +57,10 @@ public record ReleaseFacts(Map<String, List<String>> items) {
     public enum Topic {
         /** The partition rule, under an empty name. */
         PARTITIONS,
+        /** How idempotency keys are kept: milliseconds, bytes, and whether new ones are refused. */
+        RETENTION,
+        /** A type with Jackson annotations and their hash. The empty name says that this topic is recorded. */
+        ANNOTATIONS,
         /** A version of a migrated type that the release reads, as {@code type@version}. */
         READS,
         /** A command, with the types of its reply and its rejection. */
@@ -79,6 +84,16 @@ public record ReleaseFacts(Map<String, List<String>> items) {
         Kinds kinds = Kinds.of(schema);
         ReleaseFacts facts = new ReleaseFacts(new TreeMap<>());
         facts.put(Topic.PARTITIONS, "", List.of(kinds.partitions().toString()));
+        MachineOptions options = machine.options();
+        facts.put(
+                Topic.RETENTION,
+                "",
+                List.of(
+                        Long.toString(options.retention().time().toMillis()),
+                        Long.toString(options.retention().bytes()),
+                        Boolean.toString(options.refusesKeys())));
+        facts.put(Topic.ANNOTATIONS, "", List.of());
+        codec.annotationHashes().forEach((type, hash) -> facts.put(Topic.ANNOTATIONS, type, List.of(hash)));
         codec.types().stream()
                 .filter(name -> name.matches("[^~]+@[0-9]+"))
                 .forEach(name -> facts.put(Topic.READS, name, List.of()));

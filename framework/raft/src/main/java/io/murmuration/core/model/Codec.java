@@ -409,6 +409,16 @@ public interface Codec {
     }
 
     /**
+     * Hashes the Jackson annotations of the stored types.
+     *
+     * @return by stored name, a hash for each type that has any
+     * @since 0.6.0
+     */
+    default Map<String, String> annotationHashes() {
+        return Map.of();
+    }
+
+    /**
      * Returns a test for the replies that only a command which this release has retired can have had. No retry receives
      * them, so they need not be readable.
      *

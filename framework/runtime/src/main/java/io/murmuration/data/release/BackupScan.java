@@ -61,12 +61,10 @@ record BackupScan(
             String relation = StoredRelations.nameOf(key);
             if (relations.declares(relation)) {
                 String what = "values of the " + StoredRelations.label(relation);
-                relations.addValue(
-                        key,
-                        decoded(
-                                () -> release.codec().decodeCell(key, Row.entityOf(row.value())),
-                                what,
-                                CellKeys.describe(key)));
+                Encoded stored = Row.entityOf(row.value());
+                Object value = decoded(() -> release.codec().decodeCell(key, stored), what, CellKeys.describe(key));
+                requireUnchanged(stored, value, what, CellKeys.describe(key));
+                relations.addValue(key, value);
             }
         } else if (relations != null && CellKeys.isBelowEntity(key)) {
             relations.addCell(key);
@@ -96,11 +94,15 @@ record BackupScan(
                 unreadable("timers", example(timer.key(), why));
             } else if (meanings != null) {
                 meanings.addTimer(timer);
+                requireUnchanged(timer.command(), release.codec().decode(timer.command()), "timers", timer.key());
             }
         } else if (content instanceof ManagedState.Effect effect) {
             String why = UnreadableValues.whyNot(effect, release.machine(), release.codec());
             if (why != null) {
                 unreadable("pending effects or sent commands", example(effect.key(), why));
+            } else {
+                Object value = release.codec().decode(effect.value());
+                requireUnchanged(effect.value(), value, "pending effects or sent commands", effect.key());
             }
         } else if (content instanceof ManagedState.Key key) {
             Encoded reply = UnreadableValues.valueOf(key.reply());
@@ -139,6 +141,19 @@ record BackupScan(
         } catch (Codec.CodecException unreadable) {
             unreadable(what, example(key, unreadable.getMessage()));
             return null;
+        }
+    }
+
+    private void requireUnchanged(Encoded stored, @Nullable Object value, String what, String key) {
+        String lost = value == null ? null : RewrittenValues.lostFrom(stored, value, release.codec());
+        if (lost != null) {
+            release.report()
+                    .count(
+                            STEP,
+                            "This release reads " + what + " as other values than were stored, and their next write"
+                                    + " makes that permanent. Check the constructors, aliases and annotations of their"
+                                    + " types. Deploy it as it is only if you intend the change.",
+                            example(key, "it loses " + Printable.of(lost, 200) + "."));
         }
     }
 

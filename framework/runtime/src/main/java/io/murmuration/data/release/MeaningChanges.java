@@ -23,8 +23,10 @@ import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.EntitySchema;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.StateWrapper;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the edits of a machine of entities that leave every value readable, but change what it means: those of initial
- * entities, keys, partitions and the types of replies.
+ * entities, keys, partitions, annotations, the retention of idempotency keys and the types of replies.
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class MeaningChanges {
@@ -81,6 +83,8 @@ final class MeaningChanges {
     void compare(Snapshot head, boolean sharded) {
         compareInitial(kinds.all().get(0), () -> contentOf(codec.decodeState(head.state())));
         kinds.all().stream().skip(1).forEach(this::compareRecordedInitial);
+        compareRetention();
+        compareAnnotations();
         if (!sharded) {
             comparePartitions(); // The rule of a service is in the names of its shards.
         }
@@ -154,6 +158,48 @@ final class MeaningChanges {
 
     private boolean isSame(Object former, Object initial) {
         return Arrays.equals(codec.hashState(former, () -> false), codec.hashState(codec.copy(initial), () -> false));
+    }
+
+    private void compareRetention() {
+        List<String> former = before.about(Topic.RETENTION).get("");
+        List<String> now = Objects.requireNonNull(after.about(Topic.RETENTION).get(""));
+        if (former != null
+                && (Long.parseLong(now.get(0)) < Long.parseLong(former.get(0))
+                        || Long.parseLong(now.get(1)) < Long.parseLong(former.get(1))
+                        || (Boolean.parseBoolean(former.get(2)) && !Boolean.parseBoolean(now.get(2))))) {
+            report.addReversible(
+                    STEP,
+                    "Idempotency keys were " + retention(former) + ", and are now " + retention(now)
+                            + ". The first node that leads with this release drops the others, and a retry with such a"
+                            + " key is applied again. First make sure that no caller retries that late.");
+        }
+    }
+
+    private static String retention(List<String> fields) {
+        return String.format(
+                Locale.ROOT,
+                "kept for %s within %,d bytes%s",
+                Duration.ofMillis(Long.parseLong(fields.get(0))),
+                Long.parseLong(fields.get(1)),
+                Boolean.parseBoolean(fields.get(2)) ? ", and never dropped early" : "");
+    }
+
+    private void compareAnnotations() {
+        Map<String, List<String>> former = before.about(Topic.ANNOTATIONS);
+        Map<String, List<String>> now = after.about(Topic.ANNOTATIONS);
+        if (former.isEmpty() || stored == null) {
+            return;
+        }
+        stored.shapes().keySet().stream()
+                .filter(type ->
+                        codec.typeShapes().containsKey(type) && !Objects.equals(former.get(type), now.get(type)))
+                .forEach(
+                        type -> report.add(
+                                STEP,
+                                "The Jackson annotations of " + type
+                                        + " change, or the constants of that annotated enum."
+                                        + " They decide its stored form, and running members do not compare them. Add a"
+                                        + " migration, or test that each release reads what the other writes as the same value."));
     }
 
     private void comparePartitions() {

@@ -129,7 +129,10 @@ public final class ReleaseReport {
             return new Rollback(Outlook.NOT_POSSIBLE, reasons);
         }
         return unknowns.isEmpty()
-                ? new Rollback(Outlook.POSSIBLE, List.of("The previous release reads all that this one can store."))
+                ? new Rollback(
+                        Outlook.POSSIBLE,
+                        List.of(
+                                "The previous release reads all that this one can store, unless a constructor now accepts more."))
                 : new Rollback(Outlook.UNKNOWN, List.copyOf(unknowns));
     }
 

@@ -1,0 +1,93 @@
+package io.murmuration.codec;
+
+import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import io.murmuration.codec.cbor.InstanceFields;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Array;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Member;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hashes the Jackson annotations of a type, which decide its stored form together with its fields. The hash is stored,
+ * so it depends neither on the JDK nor on the defaults that a version of Jackson adds to an annotation.
+ *
+ * @param nameOf the stored name of a class
+ */
+record AnnotationDigest(Function<Class<?>, String> nameOf) {
+
+    /** Returns null for a type without annotations. An annotated enum may be stored by the order of its constants. */
+    @Nullable
+    String of(Class<?> type) {
+        Set<String> texts = new TreeSet<>();
+        addFrom(type, texts);
+        if (!texts.isEmpty() && type.isEnum()) {
+            texts.add(Stream.of(type.getEnumConstants())
+                    .map(constant -> ((Enum<?>) constant).name())
+                    .toList()
+                    .toString());
+        }
+        return texts.isEmpty() ? null : Integer.toHexString(texts.toString().hashCode());
+    }
+
+    private void addFrom(@Nullable Class<?> type, Set<String> texts) {
+        if (type == null || InstanceFields.isJdk(type)) {
+            return;
+        }
+        add("", type, texts);
+        Stream.of(type.getDeclaredFields()).forEach(field -> add(field.getName(), field, texts));
+        Stream.<Executable>concat(Stream.of(type.getDeclaredMethods()), Stream.of(type.getDeclaredConstructors()))
+                .forEach(code -> {
+                    add(placeOf(code), code, texts);
+                    Stream.of(code.getParameters()).forEach(parameter -> add(parameter.getName(), parameter, texts));
+                });
+        addFrom(type.getSuperclass(), texts);
+        Stream.of(type.getInterfaces()).forEach(parent -> addFrom(parent, texts));
+    }
+
+    private static String placeOf(Member code) {
+        return code instanceof Method ? code.getName() : "new";
+    }
+
+    private void add(String place, AnnotatedElement element, Set<String> texts) {
+        Stream.of(element.getDeclaredAnnotations())
+                .filter(each -> each.annotationType().isAnnotationPresent(JacksonAnnotation.class))
+                .forEach(each -> texts.add(place + textOf(each)));
+    }
+
+    private String textOf(@Nullable Object value) {
+        if (value instanceof Annotation annotation) {
+            List<String> set = new ArrayList<>();
+            for (Method attribute : annotation.annotationType().getDeclaredMethods()) {
+                String text = textOf(ReleaseFacts.attempt(() -> valueOf(attribute, annotation)));
+                if (!text.equals(textOf(attribute.getDefaultValue()))) {
+                    set.add(attribute.getName() + "=" + text);
+                }
+            }
+            return "@" + annotation.annotationType().getSimpleName() + new TreeSet<>(set);
+        } else if (value != null && value.getClass().isArray()) {
+            return IntStream.range(0, Array.getLength(value))
+                    .mapToObj(at -> textOf(Array.get(value, at)))
+                    .toList()
+                    .toString();
+        }
+        return value instanceof Class<?> type ? nameOf.apply(type) : String.valueOf(value);
+    }
+
+    private static @Nullable Object valueOf(Method attribute, Annotation annotation) {
+        try {
+            return attribute.invoke(annotation);
+        } catch (ReflectiveOperationException inaccessible) {
+            return null;
+        }
+    }
+}
