@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
+import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -31,6 +32,8 @@ final class PartitionedEffectsTest {
 
     record FailLater(String tenant, String text) implements Change, Command<Void> {}
 
+    record Broadcast(String tenant) implements Change, Command<Void> {}
+
     record Mail(String tenant, String text) {}
 
     private LoneLeader leader;
@@ -49,6 +52,12 @@ final class PartitionedEffectsTest {
                                         "t" + meta.index(),
                                         Duration.ofMillis(5),
                                         new Send(later.tenant(), later.key(), later.text())))
+                .on(
+                        Broadcast.class,
+                        (sum, broadcast, meta) -> Applied.of(sum)
+                                .withActions(IntStream.range(0, 2 * LIMIT)
+                                        .mapToObj(n -> new Action.Emit("k" + n, new Mail(broadcast.tenant(), "")))
+                                        .toList()))
                 .on(Fail.class, (sum, fail, meta) -> {
                     throw new IllegalStateException("planted");
                 })
@@ -100,15 +109,15 @@ final class PartitionedEffectsTest {
     void thePartitionsThatFillTheBacklogAreRefusedAlone() {
         start(scoped());
         assertThat(flood("loud", "")).isEqualTo(LIMIT);
-        assertThat(IntStream.range(0, 3).map(n -> flood("loud" + n, ""))).containsExactly(23, 20, 18);
+        assertThat(IntStream.range(0, 3).map(n -> flood("loud" + n, ""))).containsExactly(25, 17, 12);
         assertQuietIsServed(40);
 
         leader.restart(scoped().build());
         assertThat(((Payload.Aborted) leader.ask(null, new Send("loud1", "x", "")))
                         .reply()
                         .why())
-                .contains("about 20 effects")
-                .doesNotContain("loud", "161");
+                .contains("about 17 effects")
+                .doesNotContain("loud", "154");
         assertQuietIsServed(3);
         leader.winNextTerm();
         assertThat(sends("loud", "x", "")).isFalse();
@@ -125,10 +134,28 @@ final class PartitionedEffectsTest {
     }
 
     @Test
-    void manySmallPartitionsEndAtThreeTimesTheLimit() {
+    void manySmallPartitionsEndAtTheLimit() {
         start(scoped());
         IntStream.range(0, 4 * LIMIT).forEach(n -> sends("loud" + n, "k", ""));
+        assertThat(leader.view().effects()).isEqualTo(LIMIT);
+    }
+
+    @Test
+    void partitionsThatEachTakeAllTheyCanStayBelowThreeTimesTheLimit() {
+        start(scoped());
+        IntStream.range(0, 2 * LIMIT).forEach(n -> flood("loud" + n, ""));
         assertThat(leader.view().effects()).isBetween(2 * LIMIT, 3 * LIMIT);
+    }
+
+    @Test
+    void partitionsThatExceedTheLimitInOneFoldLeaveRoomForOthers() {
+        start(scoped());
+        IntStream.range(0, 4).forEach(n -> leader.ask(null, new Broadcast("loud" + n)));
+        assertThat(leader.view().effects()).isGreaterThanOrEqualTo(6 * LIMIT);
+
+        assertThat(IntStream.range(0, 3)).allMatch(n -> sends("quiet", "k" + n, ""));
+        leader.pass(2_500);
+        assertThat(leader.delivered).hasSize(3);
     }
 
     @Test
@@ -161,7 +188,7 @@ final class PartitionedEffectsTest {
         leader.handler = mail -> down;
         IntStream.range(0, 50).forEach(n -> leader.ask(null, new Later("quiet", n < 15 ? "k" : "k" + n, "")));
         leader.pass(20);
-        assertThat(leader.view().blocked().parked()).isEqualTo(LIMIT + 27);
+        assertThat(leader.view().blocked().parked()).isEqualTo(LIMIT + 25);
         leader.handler = mail -> isLoud(mail) ? down : null;
         leader.pass(2_500);
         assertThat(leader.delivered).hasSize(50);

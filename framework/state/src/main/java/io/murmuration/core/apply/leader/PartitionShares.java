@@ -19,16 +19,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the partition that uses most of a limit pay for it. Beyond the limit lies a reserve, which admits a partition
- * only while it holds less than an eighth of what is left. So each further partition that keeps growing takes a ninth
- * of the rest at most. Only the leader counts, and nothing is stored. Not thread-safe.
+ * Makes the partition that uses most of a limit pay for it. Beyond the limit, a partition is admitted while it is
+ * small, however far the others have exceeded it. Only the leader counts, and nothing is stored. Not thread-safe.
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class PartitionShares {
+    /** A partition may set work aside in the reserve while it holds less than this part of what is left. */
     private static final int PARTS = 8;
-
-    /** Where the backlog's reserve ends, in limits. Relayed commands of any partition may use two. */
-    private static final double RESERVE_END = 3;
 
     private final AppliedState<?> state;
     private final Partitions rule;
@@ -94,8 +91,9 @@ final class PartitionShares {
     }
 
     /**
-     * Whether a partition may emit into the backlog's reserve. What the largest holds beyond the limit does not use the
-     * reserve up, because results and sent commands can take it up to the hard ceiling.
+     * Whether a partition may emit into a full backlog: half of the limit would suffice if no partition held more than
+     * this one. So each of n partitions may hold 1/2n of the limit, and the total grows only with the logarithm of n.
+     * What a larger one holds does not matter, because one fold, results and sent commands can take it to any size.
      */
     boolean admits(@Nullable String partition) {
         if (partition == null) {
@@ -103,17 +101,8 @@ final class PartitionShares {
         }
         PartitionUse use = effects().useBy(rule);
         QueueSize own = use.of(partition);
-        QueueSize largest = use.largest();
-        return isSmall(own.count(), left(effects().count(), largest.count(), limit.effects()))
-                && isSmall(own.bytes(), left(effects().bytes(), largest.bytes(), limit.bytes()));
-    }
-
-    private static double left(long total, long largest, long max) {
-        return RESERVE_END * max - total + Math.max(0, largest - max);
-    }
-
-    private static boolean isSmall(long own, double left) {
-        return (double) own * PARTS < left;
+        QueueSize levelled = use.totalUpTo(own.count() + 1, own.bytes() + 1);
+        return levelled.count() <= limit.effects() - limit.effects() / 2 && levelled.bytes() <= limit.bytes() / 2;
     }
 
     /** Whether an entry's command may be set aside. It is counted if that takes the reserve. */
@@ -131,7 +120,7 @@ final class PartitionShares {
         if (partition == null) {
             return false;
         }
-        boolean small = isSmall(setAside.of(partition).bytes(), (double) growth.setAsideReserve(state));
+        boolean small = (double) setAside.of(partition).bytes() * PARTS < growth.setAsideReserve(state);
         if (small) {
             setAside.add(partition, 1, HeapData.ofItem(partition, command));
         }

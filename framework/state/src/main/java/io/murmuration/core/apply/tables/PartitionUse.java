@@ -55,13 +55,22 @@ public final class PartitionUse {
         return new QueueSize(count, size);
     }
 
-    /** The highest count and the highest size of any partition. */
-    public QueueSize largest() {
+    /**
+     * The totals that would remain if no partition held more than this. Partitions that share a cell count as one, so
+     * the result is never too high.
+     */
+    public QueueSize totalUpTo(int countMax, long bytesMax) {
         int count = 0;
         long size = 0;
-        for (int at = 0; at < Math.min(WIDTH, counts.length); at++) {
-            count = Math.max(count, counts[at]);
-            size = Math.max(size, bytes[at]);
+        for (int row = 0; row < counts.length / WIDTH; row++) {
+            int rowCount = 0;
+            long rowSize = 0;
+            for (int at = row * WIDTH; at < (row + 1) * WIDTH; at++) {
+                rowCount += Math.min(counts[at], countMax);
+                rowSize += Math.min(bytes[at], bytesMax);
+            }
+            count = Math.max(count, rowCount);
+            size = Math.max(size, rowSize);
         }
         return new QueueSize(count, size);
     }
