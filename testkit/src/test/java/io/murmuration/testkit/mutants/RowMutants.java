@@ -68,7 +68,7 @@ final class RowMutants {
                                 "if (false) {\n            evictRepliesByPartition")
                         .caughtByUnitTest(PARTITION_KEYS + "largeRepliesEvictOnlyThoseOfTheirPartition"),
                 Mutant.of("largest partition takes the reserve", SOURCE, "a quiet tenant is refused")
-                        .patch("core/apply/leader/KeyAccounts.java", "2 * own.keyBytes() <= free", "0 <= free")
+                        .patch("core/apply/leader/KeyAccounts.java", "6 * own.keyBytes() <= free", "0 <= free")
                         .caughtByUnitTest(PARTITION_KEYS + "onlyLargePartitionsAreRefusedAndLearnNothingAboutOthers"),
                 Mutant.of("keys not moved to rows", SOURCE, "a retry after the upgrade is applied twice")
                         .patch("core/apply/ManagedTables.java", "drain(oldKeys, ((RowKeys) keys)::adopt);", "")

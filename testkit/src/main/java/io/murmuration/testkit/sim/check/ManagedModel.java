@@ -215,7 +215,7 @@ final class ManagedModel {
 
     /** Whether the keys fit into their half of the retention's bytes, and any reserve for small partitions. */
     boolean keysFit() {
-        return keyBytes <= retention.bytes() / 2 + (account != null && account.refuses() ? retention.bytes() / 4 : 0);
+        return keyBytes <= retention.bytes() / 2 + (account != null && account.refuses() ? retention.bytes() : 0);
     }
 
     /** The same with more keys, and under a limit that may not have been logged yet. */

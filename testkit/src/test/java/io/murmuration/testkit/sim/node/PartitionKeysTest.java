@@ -130,6 +130,22 @@ final class PartitionKeysTest {
     }
 
     @Test
+    void aLatePartitionGetsHalfOfAnEqualShareAndKeepsItsReplies() {
+        deploy(builder('/', BYTES).refusingKeysWhenFull());
+        for (int noisy = 0; noisy < 5; noisy++) {
+            flood(60, "noisy" + noisy + "/a", 0);
+        }
+        int share = BYTES / 2 / 6 / IdempotencyKeys.sizeOf("paid0");
+        for (int n = 0; n <= share / 2; n++) {
+            assertThat(leader.ask("paid" + n, new Pay("quiet/a", 1))).isNotInstanceOf(Payload.Aborted.class);
+        }
+
+        assertThat(keys().get("paid0").reply()).isInstanceOf(Reply.Replied.class);
+        assertThat(keys().keyBytes()).isBetween((long) BYTES, BYTES / 2 * 3L);
+        assertThat(keys().exceedsLimit()).isFalse();
+    }
+
+    @Test
     void onlyLargePartitionsAreRefusedAndLearnNothingAboutOthers() {
         deploy(builder('/', BYTES).refusingKeysWhenFull());
         for (String noisy : List.of("first/a", "second/a", "third/a")) {
@@ -137,8 +153,9 @@ final class PartitionKeysTest {
         }
         leader.ask("paid", new Pay("quiet/a", 1));
 
-        assertRetained("noise0", "paid");
-        assertThat(keys().keyBytes()).isLessThanOrEqualTo(BYTES / 4 * 3);
+        assertThat(keys().copy()).map(ManagedState.Key::key).contains("noise0", "paid");
+        assertThat(keys().keyBytes()).isLessThanOrEqualTo(BYTES / 2 * 3);
+        assertThat(leader.follower(builder(':', BYTES).build()).managed()).isEqualTo(leader.machine.managed());
         assertThat(leader.ask("more", new Pay("first/a", 1)))
                 .isInstanceOfSatisfying(
                         Payload.Aborted.class,

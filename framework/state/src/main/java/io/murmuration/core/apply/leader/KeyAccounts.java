@@ -77,8 +77,9 @@ final class KeyAccounts {
     }
 
     /**
-     * Checks a key for which the keys' half of the limit has no room. A partition may use the reserve until it holds
-     * half as much as is left of that, so the larger it is, the earlier it is refused, and some room always remains.
+     * Checks a key for which the keys' half of the limit has no room. A partition may use the reserve until it holds a
+     * sixth of what is left of that, so the larger it is, the earlier it is refused. Each of up to 16 partitions can
+     * then hold half of an equal share, whatever the others have done before.
      */
     static @Nullable Refusal checkReserve(
             IdempotencyKeys keys, KeyedCommand.Account account, long addedBytes, long bytesMax, long elapsedMillis) {
@@ -86,7 +87,7 @@ final class KeyAccounts {
                 IdempotencyKeys.withReserve(Math.min(bytesMax, keys.retention().bytes()))
                         - (keys.keyBytes() - keys.expiredBytes() + addedBytes);
         IdempotencyKeys.Share own = keys.shareOf(account);
-        if (2 * own.keyBytes() <= free) {
+        if (6 * own.keyBytes() <= free) {
             return null;
         }
         // The caller learns nothing about the keys of other partitions.

@@ -251,7 +251,7 @@ public final class RowKeys implements IdempotencyKeys {
     }
 
     private void evictRepliesByPartition(long bytesMax) {
-        for (long left = bytesMax; left > 0 && listedUntil == end && bytes() - keyExcess() > retention.bytes(); ) {
+        for (long left = bytesMax; left > 0 && listedUntil == end && repliesExceedLimit(); ) {
             long position = partitions.nextReplyToEvict();
             if (position == KeyPartitions.NONE) {
                 return;
@@ -261,6 +261,11 @@ public final class RowKeys implements IdempotencyKeys {
             partitions.removeReply(position, bytes);
             left -= Math.max(bytes, REPLY_OVERHEAD);
         }
+    }
+
+    /** Keys beyond their half of the limit are in the reserve or about to be evicted, and displace no reply. */
+    private boolean repliesExceedLimit() {
+        return replyBytes + Math.min(keyBytes(), retention.bytes() / 2) > retention.bytes();
     }
 
     /** By how much the keys of a partitioned machine exceed their part of the limit. Evicting them frees that. */
@@ -420,6 +425,7 @@ public final class RowKeys implements IdempotencyKeys {
 
     @Override
     public boolean exceedsLimit() {
-        return first < retainedFrom || bytes() > retention.bytes() || (partitioned && keyExcess() > 0);
+        return first < retainedFrom
+                || (partitioned ? repliesExceedLimit() || keyExcess() > 0 : bytes() > retention.bytes());
     }
 }

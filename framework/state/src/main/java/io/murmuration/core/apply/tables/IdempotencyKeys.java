@@ -95,9 +95,12 @@ public interface IdempotencyKeys {
      */
     record Share(String name, long keyBytes, ManagedState.@Nullable Key oldest) {}
 
-    /** The part of a limit that keys may use if small partitions have a reserve. Replay depends on it. */
+    /**
+     * What keys may use if small partitions have a reserve: their half of the limit, and twice as much. Replay depends
+     * on it.
+     */
     static long withReserve(long limitBytes) {
-        return limitBytes / 2 + limitBytes / 4;
+        return limitBytes / 2 + limitBytes;
     }
 
     void retain(Retention next);
