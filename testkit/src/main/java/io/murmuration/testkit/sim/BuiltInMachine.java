@@ -11,6 +11,7 @@ import io.murmuration.testkit.sim.scenario.Shelves;
 import io.murmuration.testkit.sim.scenario.Tenants;
 import io.murmuration.testkit.sim.scenario.Wallets;
 import io.murmuration.testkit.sim.shards.Accounts;
+import io.murmuration.testkit.sim.tenancy.QuietTenantRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -50,10 +51,13 @@ enum BuiltInMachine {
     SICK_MEMBER,
     /** Repeats a load after a passing fault or peak. */
     PASSING_PEAK,
+    /** Compares a tenant's outcomes with and without tenants that exhaust a shared limit. */
+    QUIET_TENANT,
     /** Any other but {@link #ARCHIVE}, chosen by the seed. Every third seed is sharded. */
     ALL;
 
     private static final double FLOW_SHARE = 0.05;
+    private static final double TENANCY_SHARE = 0.05;
 
     /** A quarter of the seeds of {@link #ALL} run the ledger, and half of the others the dice. */
     BuiltInMachine ofSeed(long seed) {
@@ -87,6 +91,14 @@ enum BuiltInMachine {
             return random.pick(List.of(FlowCheck.values()));
         }
         return this == SICK_MEMBER ? FlowCheck.SICK_MEMBER : this == PASSING_PEAK ? FlowCheck.PASSING_PEAK : null;
+    }
+
+    /** Whether a seed is a {@link QuietTenantRun} instead of a {@link SimulatedCluster}. */
+    boolean comparesTenants(long seed) {
+        return this == QUIET_TENANT
+                || (this == ALL
+                        && flowCheck(seed) == null
+                        && SimRandom.named(seed, "tenancy check").chance(TENANCY_SHARE));
     }
 
     boolean isSharded() {

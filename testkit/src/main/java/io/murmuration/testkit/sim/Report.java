@@ -1,6 +1,6 @@
 package io.murmuration.testkit.sim;
 
-import io.murmuration.testkit.sim.flow.FlowCheck;
+import io.murmuration.testkit.sim.engine.RunTotals;
 import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.random.RunningGroup;
 import io.murmuration.testkit.sim.random.Simulation;
@@ -202,7 +202,7 @@ public record Report(
                 digest);
     }
 
-    static Report of(long seed, FlowCheck.Totals run) {
+    static Report of(long seed, RunTotals run) {
         return new Report(
                 seed,
                 run.groups(),

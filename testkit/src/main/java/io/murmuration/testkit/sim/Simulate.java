@@ -1,11 +1,12 @@
 package io.murmuration.testkit.sim;
 
+import io.murmuration.testkit.sim.engine.RunCounts;
 import io.murmuration.testkit.sim.flow.FlowCheck;
-import io.murmuration.testkit.sim.flow.FlowCounts;
 import io.murmuration.testkit.sim.node.Trace;
 import io.murmuration.testkit.sim.scenario.Registers;
 import io.murmuration.testkit.sim.shards.Accounts;
 import io.murmuration.testkit.sim.shards.ArchiveCounts;
+import io.murmuration.testkit.sim.tenancy.QuietTenantRun;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -64,6 +65,7 @@ final class Simulate implements Callable<Integer> {
                     + " LEDGER with atomic commands and partitions, SHARDED_LEDGER,"
                     + " ARCHIVE with a continuous backup and restores to random times,"
                     + " SICK_MEMBER and PASSING_PEAK, which check flow control and choose their own settings,"
+                    + " QUIET_TENANT, which does so too, and compares a tenant's outcomes with and without noisy ones,"
                     + " or ALL, of which every third seed is sharded"
                     + " (default: MIXED, one of the first two or DICE for each seed).")
     private BuiltInMachine machine = BuiltInMachine.MIXED;
@@ -119,7 +121,10 @@ final class Simulate implements Callable<Integer> {
     final ArchiveCounts archive = new ArchiveCounts();
 
     /** What the checks of flow control have exercised so far. */
-    final FlowCounts flow = new FlowCounts();
+    final RunCounts flow = new RunCounts("Flow control");
+
+    /** The same for the comparisons of tenants. */
+    final RunCounts tenancy = new RunCounts("Tenants");
 
     /**
      * Runs the command line and exits the process.
@@ -144,7 +149,9 @@ final class Simulate implements Callable<Integer> {
         if (machine == BuiltInMachine.ALL && groups != null) {
             throw new ParameterException(spec.commandLine(), "--groups does not apply to the sharded seeds of ALL.");
         }
-        if (machine != BuiltInMachine.ALL && machine.flowCheck(0) != null && !seedChoosesAll()) {
+        if (machine != BuiltInMachine.ALL
+                && (machine.flowCheck(0) != null || machine.comparesTenants(0))
+                && !seedChoosesAll()) {
             throw new ParameterException(
                     spec.commandLine(),
                     machine + " chooses its own settings. Use only --seed, --seeds, --threads and --trace.");
@@ -237,6 +244,9 @@ final class Simulate implements Callable<Integer> {
         if (check != null) {
             return Report.of(chosen, check.run(chosen, listener, flow));
         }
+        if (seedChoosesAll() && machine.comparesTenants(chosen)) {
+            return Report.of(chosen, new QuietTenantRun(chosen).run(listener, tenancy));
+        }
         return machine.run(
                 chosen, cluster -> observed.apply(configured(listener == null ? cluster : cluster.trace(listener))));
     }
@@ -248,7 +258,8 @@ final class Simulate implements Callable<Integer> {
 
     private String countLines() {
         return (machine == BuiltInMachine.ARCHIVE ? System.lineSeparator() + archive : "")
-                + (flow.all().isEmpty() ? "" : System.lineSeparator() + flow);
+                + (flow.all().isEmpty() ? "" : System.lineSeparator() + flow)
+                + (tenancy.all().isEmpty() ? "" : System.lineSeparator() + tenancy);
     }
 
     private String reproduction(long chosen) {

@@ -98,6 +98,7 @@ final class Mutants {
         all.addAll(SchemaMutants.all());
         all.addAll(OverloadMutants.all());
         all.addAll(FlowMutants.all());
+        all.addAll(TenancyMutants.all());
         all.addAll(RolloutMutants.all());
         all.addAll(SchemaMutants.ofServices());
         all.addAll(FeedMutants.all());

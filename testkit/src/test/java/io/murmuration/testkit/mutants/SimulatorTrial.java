@@ -6,15 +6,17 @@ import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.SimulatedCluster;
 import io.murmuration.testkit.sim.Violation;
 import io.murmuration.testkit.sim.Workload;
+import io.murmuration.testkit.sim.engine.RunCounts;
 import io.murmuration.testkit.sim.feed.Tallies;
 import io.murmuration.testkit.sim.flow.FlowCheck;
-import io.murmuration.testkit.sim.flow.FlowCounts;
 import io.murmuration.testkit.sim.scenario.Dice;
 import io.murmuration.testkit.sim.scenario.Jobs;
 import io.murmuration.testkit.sim.scenario.Shelves;
 import io.murmuration.testkit.sim.scenario.Tenants;
 import io.murmuration.testkit.sim.scenario.Wallets;
 import io.murmuration.testkit.sim.shards.Accounts;
+import io.murmuration.testkit.sim.tenancy.QuietTenantRun;
+import io.murmuration.testkit.sim.tenancy.SharedLimit;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -56,6 +58,9 @@ public final class SimulatorTrial implements Trial {
     /** Precedes the name of a {@link FlowCheck}, which chooses its own faults. */
     static final String FLOW = "flow:";
 
+    /** Precedes the name of the {@link SharedLimit} that a {@link QuietTenantRun} exhausts. */
+    static final String TENANCY = "tenancy:";
+
     private static final Duration TIMEOUT = Duration.ofMillis(100);
     private static final Duration LASTING = Duration.ofSeconds(4);
 
@@ -71,6 +76,7 @@ public final class SimulatorTrial implements Trial {
     private final boolean archive;
     private final int waiters;
     private final @Nullable FlowCheck flow;
+    private final @Nullable SharedLimit limit;
 
     /**
      * Called by reflection, from another class loader.
@@ -80,7 +86,8 @@ public final class SimulatorTrial implements Trial {
      */
     public SimulatorTrial(String faults, int groups) {
         this.flow = faults.startsWith(FLOW) ? FlowCheck.valueOf(faults.substring(FLOW.length())) : null;
-        this.faults = faults.isEmpty() || flow != null
+        this.limit = faults.startsWith(TENANCY) ? SharedLimit.valueOf(faults.substring(TENANCY.length())) : null;
+        this.faults = faults.isEmpty() || flow != null || limit != null
                 ? EnumSet.range(Fault.LOSS, Fault.HAND_OVER).toArray(Fault[]::new)
                 : Arrays.stream(faults.substring(faults.lastIndexOf(':') + 1).split(",", -1))
                         .map(Fault::valueOf)
@@ -101,7 +108,9 @@ public final class SimulatorTrial implements Trial {
     public @Nullable Finding run(long seed) {
         try {
             if (flow != null) {
-                flow.run(seed, null, new FlowCounts());
+                flow.run(seed, null, new RunCounts(""));
+            } else if (limit != null) {
+                new QuietTenantRun(seed, limit).run(null, new RunCounts(""));
             } else if (archive) {
                 ArchiveSeeds.run(seed, faults);
             } else if (ledger) {

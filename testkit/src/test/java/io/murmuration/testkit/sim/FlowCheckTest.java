@@ -2,8 +2,8 @@ package io.murmuration.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.testkit.sim.engine.RunCounts;
 import io.murmuration.testkit.sim.flow.FlowCheck;
-import io.murmuration.testkit.sim.flow.FlowCounts;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.Map;
@@ -54,8 +54,8 @@ final class FlowCheckTest {
     @Test
     @Tag("slow")
     void aSeedIsReproducible() {
-        assertThat(FlowCheck.PASSING_PEAK.run(5, null, new FlowCounts()))
-                .isEqualTo(FlowCheck.PASSING_PEAK.run(5, line -> {}, new FlowCounts()));
+        assertThat(FlowCheck.PASSING_PEAK.run(5, null, new RunCounts("")))
+                .isEqualTo(FlowCheck.PASSING_PEAK.run(5, line -> {}, new RunCounts("")));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.murmuration.testkit.sim.flow;
 
+import io.murmuration.testkit.sim.engine.RunCounts;
+import io.murmuration.testkit.sim.engine.RunTotals;
 import io.murmuration.testkit.sim.node.Trace;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -11,12 +13,8 @@ public enum FlowCheck {
     /** No refusal outlasts its cause. */
     PASSING_PEAK;
 
-    /** The statistics of a run, with the calls that its verdict rests on. */
-    public record Totals(
-            int groups, long steps, long nanos, long answered, long refused, long unknown, long leaders, long digest) {}
-
     /** Throws the seed's violation, if it has one. The listener gets each event as a line. */
-    public Totals run(long seed, @Nullable Consumer<String> listener, FlowCounts counts) {
+    public RunTotals run(long seed, @Nullable Consumer<String> listener, RunCounts counts) {
         Trace trace = new Trace(listener);
         return this == SICK_MEMBER
                 ? new SickMemberRun(seed).run(trace, counts)

@@ -1,16 +1,10 @@
 package io.murmuration.testkit.sim.flow;
 
-import io.murmuration.Group;
 import io.murmuration.actor.Wire;
-import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.election.ElectionSettings;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.SnapshotRpc;
-import io.murmuration.machine.StateMachine;
-import io.murmuration.testkit.sim.check.QuiescenceChecker;
-import io.murmuration.testkit.sim.check.RaftChecker;
-import io.murmuration.testkit.sim.engine.EngineGroup;
+import io.murmuration.testkit.sim.engine.ApplicationGroup;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.ActorKind;
@@ -19,29 +13,22 @@ import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.profile.NodeLimits;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** One group of a {@link FlowCluster}. Its replicas run only the folds that production runs. Not thread-safe. */
-final class FlowGroup extends EngineGroup {
-    private static final int RESULT_BYTES_MAX = 131_072;
-
+/** One group of a {@link FlowCluster}. Not thread-safe. */
+final class FlowGroup extends ApplicationGroup {
     private final FlowProfile profile;
     private final NodeLimits limits;
-    private final TableProfile tables;
-    private final RaftChecker checker;
     private final Set<String> refilled = new HashSet<>();
     private long heapBytesMax = Long.MAX_VALUE;
 
     FlowGroup(SimEngine engine, int place, SimGroup group, FlowProfile profile, TableProfile tables) {
-        super(engine, place, group, 0);
+        super(engine, place, group, tables);
         this.profile = profile;
         this.limits = profile.limits();
-        this.tables = tables;
-        this.checker = new RaftChecker(group, new QuiescenceChecker(engine.profile(), profile.nodes())) {};
     }
 
     /** Whether this node was sent a part of a snapshot. */
@@ -86,11 +73,6 @@ final class FlowGroup extends EngineGroup {
     }
 
     @Override
-    public RaftChecker checker() {
-        return checker;
-    }
-
-    @Override
     public NodeLimits limits() {
         return limits;
     }
@@ -116,46 +98,6 @@ final class FlowGroup extends EngineGroup {
         int priority = profile.prefersFirst() && node.number() == 0 ? 1 : 0;
         return new ElectionSettings(
                 timeout, priority, OptionalInt.empty(), node.host().several());
-    }
-
-    @Override
-    public StateMachine<?> machine(SimNode node) {
-        Group<?> definition = node.definition();
-        return definition == null ? group().machine() : definition.machine();
-    }
-
-    @Override
-    public EffectRunner effects(SimNode node) {
-        return new EffectRunner(
-                Objects.requireNonNull(node.definition()),
-                group().codec(),
-                RESULT_BYTES_MAX,
-                job -> complete(node, job));
-    }
-
-    @Override
-    public int featureLevel(SimNode node) {
-        return FeatureLevel.LATEST;
-    }
-
-    @Override
-    public TableProfile tables() {
-        return tables;
-    }
-
-    @Override
-    public boolean checksFolds() {
-        return false;
-    }
-
-    @Override
-    public List<String> contacts() {
-        return group().names();
-    }
-
-    @Override
-    public boolean placesGroups() {
-        return true;
     }
 
     @Override

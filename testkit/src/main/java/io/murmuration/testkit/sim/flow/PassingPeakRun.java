@@ -3,6 +3,8 @@ package io.murmuration.testkit.sim.flow;
 import static io.murmuration.testkit.sim.flow.FlowProfile.T;
 
 import io.murmuration.testkit.sim.Violation;
+import io.murmuration.testkit.sim.engine.RunCounts;
+import io.murmuration.testkit.sim.engine.RunTotals;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.Trace;
@@ -49,7 +51,7 @@ final class PassingPeakRun {
                 : OpenLoad.steady(profile, share + 0.1, 20 * T, random.between(3 * T, 10 * T), spread);
     }
 
-    FlowCheck.Totals run(Trace trace, FlowCounts counts) {
+    RunTotals run(Trace trace, RunCounts counts) {
         FlowCluster cluster = new FlowCluster(profile, trace);
         try {
             return run(cluster, counts);
@@ -58,7 +60,7 @@ final class PassingPeakRun {
         }
     }
 
-    private FlowCheck.Totals run(FlowCluster cluster, FlowCounts counts) {
+    private RunTotals run(FlowCluster cluster, RunCounts counts) {
         if (peak == Peak.FULL_DISK) {
             cluster.nodes().forEach(node -> node.host().volume().resize(VOLUME_BYTES));
         }

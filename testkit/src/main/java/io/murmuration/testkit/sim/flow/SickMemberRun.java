@@ -3,6 +3,8 @@ package io.murmuration.testkit.sim.flow;
 import static io.murmuration.testkit.sim.flow.FlowProfile.T;
 
 import io.murmuration.testkit.sim.Violation;
+import io.murmuration.testkit.sim.engine.RunCounts;
+import io.murmuration.testkit.sim.engine.RunTotals;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.node.ActorKind;
@@ -64,7 +66,7 @@ final class SickMemberRun {
         this.minority = random.nextInt(profile.nodes() / 2) + 1;
     }
 
-    FlowCheck.Totals run(Trace trace, FlowCounts counts) {
+    RunTotals run(Trace trace, RunCounts counts) {
         Outcome stopped = run(trace, FlowCluster::kill);
         Outcome sick = run(trace, this::sicken);
         boolean refilled = sick.sick().stream().anyMatch(sick.cluster().loaded::hasRefilled);

@@ -95,6 +95,7 @@ public enum Invariant {
     NO_WORSE_THAN_STOPPED(
             "With a slow minority or a stalling leader, callers get 0.9 of the answers that they get with it stopped."),
     NO_LASTING_REFUSAL("Once the queue has drained after a fault or a peak, a load that fitted before is served."),
+    QUIET_TENANT("A quiet tenant has the same outcomes with and without tenants that exhaust a shared limit."),
     EXERCISED("A run brings about the situation that it is meant to check."),
     READINESS("A node that serves is ready despite shared faults, but not while it is cut off or catching up."),
 

@@ -1,14 +1,19 @@
-package io.murmuration.testkit.sim.flow;
+package io.murmuration.testkit.sim.engine;
 
 import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** Counts the passed seeds of {@link FlowCheck} by what they have exercised. Thread-safe. */
-public final class FlowCounts {
+/** Counts the passed seeds of a check by what they have exercised. Thread-safe. */
+public final class RunCounts {
+    private final String subject;
     private final Map<String, Long> counts = new ConcurrentSkipListMap<>();
 
-    void addIf(boolean happened, Object what) {
+    public RunCounts(String subject) {
+        this.subject = subject;
+    }
+
+    public void addIf(boolean happened, Object what) {
         counts.merge(what.toString(), happened ? 1L : 0L, Long::sum);
     }
 
@@ -18,6 +23,6 @@ public final class FlowCounts {
 
     @Override
     public String toString() {
-        return "Flow control: " + counts;
+        return subject + ": " + counts;
     }
 }
