@@ -1,10 +1,13 @@
 package io.murmuration.tool.data;
 
+import io.murmuration.BackupInfo;
 import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.model.Entry;
 import io.murmuration.data.archive.Archive;
+import io.murmuration.data.archive.Cut;
 import io.murmuration.data.archive.DamagedFile;
 import io.murmuration.data.archive.Interval;
+import io.murmuration.data.archive.LogCursor;
 import io.murmuration.data.archive.LogReplay;
 import io.murmuration.data.archive.StandIn;
 import io.murmuration.data.archive.Timeline;
@@ -15,6 +18,7 @@ import io.murmuration.tool.cli.TimedProgress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +61,27 @@ final class ArchiveReader implements AutoCloseable {
                 lines.accept(damaged.getMessage() + " Starting again without it.");
             }
         }
+    }
+
+    /** Reads every byte that a cut needs, and throws {@link DamagedFile} as its replay would. */
+    Cut verified(Cut cut) throws IOException {
+        for (int log = 0; log < cut.base().groups().size(); log++) {
+            progress.accept("Checking " + cut.base().file(log) + " ...");
+            LogReplay.check(cut.base(), log);
+        }
+        for (int log = 0; log < cut.indices().size(); log++) {
+            BackupInfo base = cut.base().groups().get(log);
+            LogCursor cursor = cut.interval().read(log, base.index());
+            for (long index = base.index(); index < cut.indices().get(log); ) {
+                List<Entry> entries = cursor.next();
+                if (entries.isEmpty()) {
+                    throw new IOException("The archive lacks the entry " + (index + 1) + " of " + base.group() + ".");
+                }
+                reached("Checking", base.group(), entries.get(0));
+                index += entries.size();
+            }
+        }
+        return cut;
     }
 
     static Layout layoutOf(Timeline timeline) {

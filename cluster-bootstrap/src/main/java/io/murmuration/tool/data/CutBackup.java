@@ -1,6 +1,7 @@
 package io.murmuration.tool.data;
 
 import io.murmuration.BackupInfo;
+import io.murmuration.actor.format.BackupFormat;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.data.archive.Cut;
@@ -10,6 +11,7 @@ import io.murmuration.data.archive.Timeline;
 import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.sharding.backup.BackupManifest;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -33,6 +35,12 @@ final class CutBackup {
     final List<Stop> stops = new ArrayList<>();
     final Set<String> warnings = new LinkedHashSet<>();
 
+    /** Whether every log has a feature level that can store a hold. */
+    boolean storesHold = true;
+
+    /** Whether every log starts with all work held. */
+    boolean held = true;
+
     private final ArchiveReader reader;
     private final Cut cut;
     private final Timeline timeline;
@@ -43,6 +51,22 @@ final class CutBackup {
         this.cut = cut;
         this.timeline = cut.interval().timeline();
         this.effects = effects;
+    }
+
+    /** Whether a path is a backup that {@link #writeTo} has written of the same groups at the same time. */
+    static boolean isOf(Path path, Cut cut) {
+        List<BackupInfo> found;
+        try {
+            found = Files.isDirectory(path)
+                    ? BackupManifest.read(path).groups()
+                    : List.of(BackupFormat.read(path, OutputStream.nullOutputStream()));
+        } catch (IOException other) {
+            return false;
+        }
+        return cut.interval().timeline().logs().stream()
+                .allMatch(log -> found.stream()
+                        .anyMatch(info -> info.groupId().equals(log.groupId().toString())
+                                && info.taken().equals(cut.time())));
     }
 
     /** Writes a file, or for a service a directory, which must not exist. */
@@ -87,6 +111,8 @@ final class CutBackup {
             noteUnbuiltIndices(Objects.requireNonNull(replay.state().schema()));
             // The restore advances from here, so no index of the discarded log is used again.
             EntryId last = new EntryId(Math.max(index, reader.archive.highestIndex(timeline, log)), applied.term());
+            storesHold &= replay.state().members().featureLevel() >= 8;
+            held = false;
             BackupInfo info = NewBackupFile.write(
                     Staging.newFile(file),
                     group.group(),

@@ -2,9 +2,11 @@ package io.murmuration.tool.data;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.data.archive.Archive;
 import io.murmuration.data.archive.Cut;
 import io.murmuration.data.archive.Interval;
 import io.murmuration.data.archive.Intervals;
+import io.murmuration.data.archive.Timeline;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.data.DeliveredEffects.Origin;
@@ -15,24 +17,25 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options and the work of {@code restore --until}, which turns an archive into the backup of one time. */
+/** Turns an archive into the backup of one time, for {@code restore --until} and {@code undo}. */
 public final class TimeRestore {
     private static final String EFFECTS_SUFFIX = ".effects.jsonl";
 
     @Option(
             names = "--until",
             paramLabel = "TIME",
-            description = "Instead of a data directory, write the state at this time of an archive as a backup. The"
+            description = "Write the state at this time of an archive as a backup. The"
                     + " time needs a UTC offset, as in 2027-01-03T14:30:00Z, or is \"latest\".")
     private @Nullable String until;
 
     @Option(
             names = "--out",
             paramLabel = "PATH",
-            description = "With --until, the backup to write. It must not exist. The effects that were delivered"
+            description = "With --until, the backup to write. It must be new. The effects that were delivered"
                     + " after the time are listed in PATH" + EFFECTS_SUFFIX + ".")
     private @Nullable Path out;
 
@@ -42,57 +45,151 @@ public final class TimeRestore {
             description = "With --until, the history to use if the archive has several of that time.")
     private @Nullable String timeline;
 
+    private final boolean isUndo;
+
+    /** For {@code restore --until}. */
+    public TimeRestore() {
+        this(false);
+    }
+
+    /** An undo writes a backup that starts held, and may replace its own. */
+    TimeRestore(boolean isUndo) {
+        this.isUndo = isUndo;
+    }
+
     private record Result(
             Cut cut, CutBackup backup, DeliveredEffects effects, Instant listedUntil, List<String> warnings) {}
+
+    /**
+     * What an undo will restore.
+     *
+     * @param timelines all of that group or service, oldest first
+     * @param repeats whether an earlier run has written the backup
+     */
+    record Checked(Timeline timeline, List<Timeline> timelines, boolean repeats) {}
+
+    /**
+     * A backup and its list of effects.
+     *
+     * @param storesHold whether its feature level can store a hold
+     * @param held whether it starts with all work held
+     */
+    record Written(
+            Path backup, Path list, Layout layout, Hosts hosts, boolean storesHold, boolean held, ObjectNode json) {}
 
     /** Whether any of the options is given. */
     public boolean isRequested() {
         return until != null || out != null || timeline != null;
     }
 
+    /** Runs {@code restore --until}. */
     public void run(Path archive, Output output) {
-        if (until == null || out == null) {
-            throw CommandException.unusable("A restore to a time needs both --until and --out, as in: murmuration"
-                    + " restore ARCHIVE --until 2027-01-03T14:30:00Z --out BACKUP");
-        }
-        Path target = out;
-        Instant time = until.strip().equalsIgnoreCase("latest") ? null : ArchiveTimes.parse("--until", until);
+        Written written = writeBackup(archive, null, output);
+        new RestoreSteps(written, null, RestoreSteps.ANY_URL, false).report(output, written.json());
+        output.document(written.json());
+    }
+
+    /**
+     * Finds what would keep {@link #writeBackup} from restoring the time, and writes nothing. It reads the base and the
+     * log up to the cut, but applies neither.
+     */
+    Checked check(Path archive, Output output) {
+        Path target = target();
+        Instant time = time();
+        return Failures.explained(() -> {
+            try (Staging staging = stage(target, archive);
+                    ArchiveReader reader = new ArchiveReader(archive, staging.directory(), output::progress)) {
+                Cut cut = reader.avoidingDamage(() -> reader.verified(cut(reader.archive, time)));
+                Timeline chosen = cut.interval().timeline();
+                List<Timeline> timelines = reader.archive.timelines().stream()
+                        .filter(each -> each.name().equals(chosen.name()))
+                        .toList();
+                return new Checked(chosen, timelines, isRepeated(target, cut));
+            }
+        });
+    }
+
+    /** Writes the backup and its list, and prints what they hold. Without hosts, it finds those in the archive. */
+    Written writeBackup(Path archive, @Nullable Hosts known, Output output) {
+        Path target = target();
+        Instant time = time();
         Path effects = target.resolveSibling(target.getFileName() + EFFECTS_SUFFIX);
-        Result result = Failures.explained(() -> {
-            requireNew(target, archive);
-            try (Staging staging = Staging.beside(target);
+        return Failures.explained(() -> {
+            try (Staging staging = stage(target, archive);
                     ArchiveReader reader = new ArchiveReader(archive, staging.directory(), output::progress)) {
                 Path backup = staging.directory().resolve("backup");
                 Path list = staging.directory().resolve("effects");
-                Result written = reader.avoidingDamage(() -> {
+                Result result = reader.avoidingDamage(() -> {
                     staging.clear();
                     return write(reader, time, backup, Staging.newFile(list));
                 });
-                // The backup comes last, because a repeated command is refused once that exists.
+                Interval interval = result.cut().interval();
+                Hosts hosts = known != null ? known : reader.avoidingDamage(() -> Hosts.in(reader, interval));
+                if (isRepeated(target, result.cut())) {
+                    Files.move(target, staging.directory().resolve("replaced"));
+                    result.warnings()
+                            .add("This replaces the backup of an earlier run. If you have restored any member"
+                                    + " from that, empty its new data directory, and restore it again.");
+                }
+                // The backup comes last, so it never exists without its list.
                 staging.publish(list, effects);
                 staging.publish(backup, target);
-                return written;
+                print(result, target, effects, output);
+                Layout layout = ArchiveReader.layoutOf(interval.timeline());
+                ObjectNode json = json(result, target, effects);
+                return new Written(
+                        target, effects, layout, hosts, result.backup().storesHold, result.backup().held, json);
             }
         });
-        print(result, target, effects, output);
-        output.document(json(result, target, effects));
     }
 
-    private static void requireNew(Path target, Path archive) throws IOException {
+    private Path target() {
+        if (until == null || out == null) {
+            throw CommandException.unusable("A restore to a time needs both --until and --out, as in: murmuration "
+                    + (isUndo ? "undo" : "restore") + " ARCHIVE --until 2027-01-03T14:30:00Z --out BACKUP");
+        }
+        return out;
+    }
+
+    private @Nullable Instant time() {
+        String text = Objects.requireNonNull(until);
+        return text.strip().equalsIgnoreCase("latest") ? null : ArchiveTimes.parse("--until", text);
+    }
+
+    private Cut cut(Archive archive, @Nullable Instant time) throws IOException {
+        Intervals intervals = new Intervals(archive, timeline);
+        return time == null ? Cut.latest(intervals.latestWithoutLoss()) : Cut.at(intervals.covering(time), time);
+    }
+
+    private Staging stage(Path target, Path archive) throws IOException {
         Path parent = target.toAbsolutePath().getParent();
-        if (target.toString().equals("-") || Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-            throw CommandException.unusable("--out is \"" + target + "\". Name a path that does not exist yet.");
+        if (target.toString().equals("-") || (!isUndo && Files.exists(target, LinkOption.NOFOLLOW_LINKS))) {
+            throw taken(target);
         } else if (parent != null
                 && Files.exists(parent)
                 && Files.exists(archive)
                 && parent.toRealPath().startsWith(archive.toRealPath())) {
             throw CommandException.unusable("--out is inside the archive. Name a path outside it.");
         }
+        return Staging.beside(target);
+    }
+
+    /** Whether the target is the backup of the same groups and time, which an undo replaces. Refuses any other. */
+    private boolean isRepeated(Path target, Cut cut) {
+        if (!Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            return false;
+        } else if (isUndo && CutBackup.isOf(target, cut)) {
+            return true;
+        }
+        throw taken(target);
+    }
+
+    private static CommandException taken(Path target) {
+        return CommandException.unusable("--out is \"" + target + "\". Name a path that does not exist yet.");
     }
 
     private Result write(ArchiveReader reader, @Nullable Instant time, Path file, Path list) throws IOException {
-        Intervals intervals = new Intervals(reader.archive, timeline);
-        Cut cut = time == null ? Cut.latest(intervals.latestWithoutLoss()) : Cut.at(intervals.covering(time), time);
+        Cut cut = cut(reader.archive, time);
         try (DeliveredEffects effects = new DeliveredEffects(list)) {
             CutBackup backup = new CutBackup(reader, cut, effects);
             backup.writeTo(file);
@@ -145,9 +242,6 @@ public final class TimeRestore {
         line(output, effects.count(Origin.COMMAND), "came from commands that are now undone.");
         line(output, effects.count(Origin.UNKNOWN), "were emitted in a gap of the archive, or before a resharding.");
         result.warnings().forEach(warning -> output.progress("Warning: " + warning));
-        output.line(
-                "Next, run this for each member: murmuration restore %s --data-dir DIR --node NAME --members LIST",
-                target);
     }
 
     private static void line(Output output, long count, String predicate) {

@@ -73,6 +73,13 @@ public final class Interval {
         return new LogCursor(links, until().toEpochMilli(), log, after);
     }
 
+    /** The last index of each log in the chain, which may be after its last checkpoint. */
+    public List<Long> lastIndices() throws IOException {
+        return links.get(links.size() - 1).file().describe().parts().stream()
+                .map(part -> part.last().index())
+                .toList();
+    }
+
     int firstBase() {
         return first(0, link -> link.base() != null);
     }

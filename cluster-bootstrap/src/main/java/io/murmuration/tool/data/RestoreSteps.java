@@ -1,0 +1,160 @@
+package io.murmuration.tool.data;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.cli.ShellWords;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an operator does with the backup of a time. If the steps are followed as printed, no timer, effect or projection
+ * runs before it has been reviewed.
+ *
+ * @param dataDirectory that of each new node, with {@value #NODE} for its name; null for one beside the backup
+ * @param connection the options with which a command reaches the nodes
+ * @param staysBelowLevel8 whether the nodes are known not to activate that feature level
+ */
+record RestoreSteps(
+        TimeRestore.Written written,
+        @Nullable String dataDirectory,
+        List<String> connection,
+        boolean staysBelowLevel8) {
+    static final String NODE = "{node}";
+    static final List<String> HOLD_OPTION = List.of("--hold", "timers,effects,projections");
+
+    /** For nodes whose addresses are unknown. */
+    static final List<String> ANY_URL = List.of("--url", "URL");
+
+    /** @param words a command, or in the step {@code start} the options of a node */
+    private record Line(@Nullable String node, List<String> words) {}
+
+    private record Step(String name, String text, List<Line> lines) {}
+
+    /** The arguments of a command that acts on a whole group or service. */
+    static List<String> command(String name, Layout layout, List<String> options, List<String> connection) {
+        List<String> subject = List.of(layout.isSharded() ? "--service" : "--group", layout.name());
+        return Stream.of(List.of("murmuration", name), subject, options, connection)
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Prints the steps, and adds them to the result for {@code --json}. */
+    void report(Output output, ObjectNode json) {
+        written.hosts().names().forEach(json.put("held", written.held()).putArray("members")::add);
+        ArrayNode all = json.putArray("steps");
+        output.line("");
+        output.line("Next steps:");
+        for (Step step : steps()) {
+            ArrayNode lines = all.addObject()
+                    .put("step", step.name())
+                    .put("text", step.text())
+                    .putArray("lines");
+            output.line("%d. %s", all.size(), step.text());
+            for (Line line : step.lines()) {
+                String text = ShellWords.join(line.words());
+                output.line("     %s%s", step.name().equals("start") ? line.node() + ": " : "", text);
+                ObjectNode entry = lines.addObject().put("node", line.node()).put("line", text);
+                line.words().forEach(entry.putArray("words")::add);
+            }
+        }
+    }
+
+    private List<Step> steps() {
+        List<Step> steps = new ArrayList<>(List.of(stop(), restore(), start(), review()));
+        String manually = "compare the held work with " + absolute(written.list()) + ", as \"Below feature level 8\" in"
+                + " docs/operations/undo.md describes";
+        if (staysBelowLevel8 && !written.storesHold()) {
+            steps.add(new Step("compare", "Before anything is released, " + manually + ".", List.of()));
+        } else {
+            String text =
+                    (written.held() ? "Release the work, and let the callers return." : "Store the list of effects.")
+                            + " With the list, the service does not deliver an effect a second time"
+                            + (written.storesHold()
+                                    ? ":"
+                                    : ". If the nodes stay below feature level 8, " + manually + " instead:");
+            List<String> options = List.of(
+                    "--outcomes",
+                    absolute(written.list()),
+                    "--confirm",
+                    written.layout().name());
+            steps.add(new Step("release", text, List.of(remote("release", options))));
+        }
+        if (!written.held()) {
+            steps.add(new Step(
+                    "restart",
+                    "Only then restart the nodes without --hold, which releases the work, and let the callers return.",
+                    List.of()));
+        }
+        return steps;
+    }
+
+    private static Step stop() {
+        return new Step(
+                "stop",
+                "Stop the callers, because whatever they still write to the old service is acknowledged and then lost."
+                        + " Then stop all old nodes. Keep their data directories, and leave backup --follow running.",
+                List.of());
+    }
+
+    private Step restore() {
+        List<Line> lines = new ArrayList<>();
+        for (String node : written.hosts().names()) {
+            List<String> words = new ArrayList<>(List.of("murmuration", "restore", absolute(written.backup())));
+            words.addAll(List.of("--data-dir", directoryOf(node), "--node", node));
+            words.addAll(List.of("--members", String.join(",", written.hosts().names())));
+            if (written.layout().isSharded() && !written.hosts().zoneList().isEmpty()) {
+                words.addAll(List.of("--zones", written.hosts().zoneList()));
+            }
+            lines.add(new Line(node, words));
+        }
+        return new Step(
+                "restore",
+                "Restore each member on its machine, as the node's user, who must be able to read the backup or a copy."
+                        + " If the nodes run other groups too, add a backup of each, or it starts empty:",
+                lines);
+    }
+
+    private Step start() {
+        List<Line> lines = new ArrayList<>();
+        for (String node : written.hosts().names()) {
+            List<String> words = new ArrayList<>(List.of("--data-dir", directoryOf(node)));
+            if (written.layout().isSharded()) {
+                words.add("-Dmurmuration.bootstrap-mode=never");
+            }
+            words.addAll(written.held() ? List.of() : HOLD_OPTION);
+            lines.add(new Line(node, words));
+        }
+        return new Step(
+                "start",
+                "Start all members with a release that does not have the mistake, and with these options. "
+                        + (written.held()
+                                ? "The restored data holds timers, effects and projections:"
+                                : "The restored data is NOT held, so a single node without --hold (the setting"
+                                        + " murmuration.hold) repeats effects. Clients that run projections need it"
+                                        + " too:"),
+                lines);
+    }
+
+    private Step review() {
+        return new Step(
+                "review",
+                "Check the data, and review the held work:",
+                List.of(remote("timers", List.of()), remote("effects", List.of())));
+    }
+
+    private Line remote(String name, List<String> options) {
+        return new Line(null, command(name, written.layout(), options, connection));
+    }
+
+    private String directoryOf(String node) {
+        return dataDirectory == null ? absolute(written.backup()) + "-" + node : dataDirectory.replace(NODE, node);
+    }
+
+    private static String absolute(Path path) {
+        return path.toAbsolutePath().toString();
+    }
+}
