@@ -183,14 +183,15 @@ final class FakeGroup {
             List<Long> noRoom =
                     sequences(propose).subList(room, propose.proposals().size());
             if (!noRoom.isEmpty()) {
+                boolean unknown = propose.batch() % 3 == 0;
                 refuse(
                         node,
                         propose,
                         noRoom,
-                        propose.batch() % 3 == 0
+                        unknown
                                 ? Refusal.UNKNOWN_TYPE
                                 : propose.batch() % 4 == 0 ? Refusal.TOO_LATE : Refusal.OVERLOADED,
-                        hint(),
+                        unknown && propose.batch() % 2 == 0 ? (propose.batch() % 4 == 0 ? null : "") : hint(),
                         true);
             }
         }
