@@ -7,6 +7,7 @@ import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.apply.ReplayOverride;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
@@ -15,6 +16,7 @@ import io.murmuration.testkit.sim.profile.JournalProfile;
 import io.murmuration.testkit.sim.profile.NodeLimits;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,6 +123,11 @@ public interface Environment {
     /** The codec of that release. */
     default Codec codec(SimNode node) {
         return new Redeployment(node.group().codec(), node.release());
+    }
+
+    /** Creates a new replica's test for the commands that it may append as a leader. */
+    default Predicate<Encoded> decodeCheck(SimNode node) {
+        return command -> true;
     }
 
     /** Creates the runner of a new replica's effect handlers, or returns null if there are none. */

@@ -10,7 +10,6 @@ import io.murmuration.actor.driver.LogDriver;
 import io.murmuration.actor.driver.MachineDriver;
 import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.actor.memory.EvictionShares;
-import io.murmuration.actor.replica.DecodeCheck;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
@@ -243,8 +242,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 environment.limits().logBytesMax(),
                 environment.limits().tailBytesMax(),
                 environment.replacesLost(),
-                new DecodeCheck(
-                        node.group().name(), node.name(), machine.blueprint().codec()),
+                environment.decodeCheck(node),
                 machine.blueprint().codec().types(),
                 new Capabilities(
                         environment.featureLevel(node),

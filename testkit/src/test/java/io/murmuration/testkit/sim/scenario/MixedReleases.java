@@ -8,6 +8,7 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.driver.HandlerSlots;
 import io.murmuration.actor.driver.ReplayMismatches;
+import io.murmuration.actor.replica.DecodeCheck;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.ElectionRpc;
@@ -280,6 +281,11 @@ final class MixedReleases extends EngineGroup {
     @Override
     public Codec codec(SimNode node) {
         return new ReleaseCodec(group().codec(), deployed.get(node), strict);
+    }
+
+    @Override
+    public Predicate<Encoded> decodeCheck(SimNode node) {
+        return new DecodeCheck(group().name(), node.name(), codec(node));
     }
 
     @Override
