@@ -27,7 +27,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -79,9 +78,9 @@ public final class RowTable implements Cells, StoredRows {
             @Nullable Backing backing,
             @Nullable Guard guard,
             FoldRules rules,
-            AtomicReference<@Nullable String> unreadable) {
+            UnreadableKey unreadable) {
         Context(Codec codec, boolean copiesInitial, @Nullable Backing backing) {
-            this(codec, copiesInitial, backing, null, FoldRules.LATEST, new AtomicReference<>());
+            this(codec, copiesInitial, backing, null, FoldRules.LATEST, new UnreadableKey());
         }
     }
 
@@ -763,7 +762,7 @@ public final class RowTable implements Cells, StoredRows {
 
     /** Returns the key of a value that any reader has failed to decode since the last call, or null. */
     public @Nullable String takeUnreadable() {
-        return context.unreadable().get() == null ? null : context.unreadable().getAndSet(null);
+        return context.unreadable().take();
     }
 
     /** Any key of the same relation will do for {@code cell}. */
