@@ -143,6 +143,60 @@ final class ReleaseVerdictsTest extends DataFiles {
                 "needs a step: Idempotency keys were kept for PT24H.* now kept for PT7S");
     }
 
+    enum Zone {
+        EAST,
+        WEST
+    }
+
+    interface Renamed {
+        enum Zone {
+            EAST,
+            PACIFIC
+        }
+
+        record Set(Zone zone) implements Command<Void> {}
+    }
+
+    record SetIn(Zone zone) implements Command<Void> {}
+
+    private <C extends Command<Void>> StateMachine<?> keyedBy(Class<C> command, Function<C, String> key) {
+        return Diaries.diaries()
+                .table(PAGES)
+                .kind("clocks", Diaries.clocks())
+                .kind(
+                        "zones",
+                        Entities.startingFrom(0, command, key).on(command, (count, any, meta) -> Applied.of(count)))
+                .build();
+    }
+
+    @Test
+    void reportsARenamedConstantThatIsPartOfAKey() throws IOException {
+        Path backup;
+        try (Application first =
+                Diaries.start(keyedBy(SetIn.class, set -> set.zone().name()))) {
+            backup = filled(first, 0, 8).backUp(next());
+        }
+        String aliases = String.join(
+                "\n",
+                alias(Renamed.Zone.class, Zone.class),
+                alias(Renamed.Set.class, SetIn.class),
+                Aliases.PATH + ".\"" + Renamed.Zone.class.getName() + "#PACIFIC\"=WEST");
+        try (Application next =
+                Diaries.start(keyedBy(Renamed.Set.class, set -> set.zone().name()), next(), aliases)) {
+            assertLines(check(next, backup), "breaking: The key of .*SetIn changes.*WEST.*PACIFIC");
+        }
+    }
+
+    @Test
+    void acceptsAnotherStoredNameIfTheFormerOneIsStillRead() throws IOException {
+        String names = Aliases.PATH + ".\"" + Clock.class.getName() + "#alarms\"=[bells,alarms]";
+        try (Application next = Diaries.start(withClocks(new Clock(0), Wind::clock), next(), names)) {
+            assertLines(
+                    check(next, filled(FIRST, 0, 8).backUp(next())),
+                    "safe: The stored name .*Clock#alarms changes to bells");
+        }
+    }
+
     private static StateMachine<?> withCounts(Class<?> number) {
         return Diaries.diaries().table(Table.of("counts", number)).build();
     }

@@ -469,6 +469,11 @@ public class GroupCodec implements Codec {
     }
 
     @Override
+    public Map<String, String> otherNames() {
+        return typeShapes.otherNames();
+    }
+
+    @Override
     public Map<String, String> annotationHashes() {
         AnnotationDigest digest = new AnnotationDigest(this::storedName);
         Map<String, String> hashes = new HashMap<>();

@@ -27,11 +27,14 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,10 +51,16 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record ReleaseFacts(Map<String, List<String>> items) {
-    /** They share a log entry with the description. Beyond this size, the topics are left out, the last one first. */
+    /**
+     * They share a log entry with the description. Beyond this size, samples are abridged, and then topics left out,
+     * the last one first.
+     */
     private static final int TEXT_CHARS_MAX = 16 << 10;
 
     private static final int VALUE_BYTES_MAX = 4 << 10;
+
+    /** The largest prime with four digits in base 36. */
+    private static final int HASHES = 1_679_609;
 
     /** The names are stored. */
     public enum Topic {
@@ -74,7 +83,9 @@ public record ReleaseFacts(Map<String, List<String>> items) {
         /** A command, with the kind and the key of a sample, and that sample. */
         KEY,
         /** The same for a sample with unusual values. */
-        UNUSUAL_KEY
+        UNUSUAL_KEY,
+        /** The same for each enum constant that changes the key, as the command, a space and a number. */
+        CONSTANT_KEY
     }
 
     /** Describes a release. This runs its constructors and key functions on made-up values. */
@@ -103,9 +114,7 @@ public record ReleaseFacts(Map<String, List<String>> items) {
                     Topic.COMMAND,
                     name,
                     List.of(argumentOf(command, Command.class, codec), argumentOf(command, Rejects.class, codec)));
-            SampleCommand samples = new SampleCommand(command, -1);
-            facts.put(Topic.KEY, name, attempt(() -> routed(samples.with(""), schema, codec)));
-            facts.put(Topic.UNUSUAL_KEY, name, attempt(() -> routed(samples.unusual(), schema, codec)));
+            facts.putKeys(name, new SampleCommand(command, -1), sample -> routed(sample, schema, codec));
         }
         Stream.of(machine.options().effects(), machine.spi().relayed())
                 .flatMap(types -> own(types, codec).stream())
@@ -115,6 +124,32 @@ public record ReleaseFacts(Map<String, List<String>> items) {
             facts.put(Topic.INITIAL, kind.name(), attempt(() -> fieldsOf(codec.encode(kind.initial()))));
         }
         return facts;
+    }
+
+    private void putKeys(
+            String command, SampleCommand samples, Function<@Nullable Object, @Nullable List<String>> route) {
+        List<String> plain = attempt(() -> route.apply(samples.with("")));
+        put(Topic.KEY, command, plain);
+        put(Topic.UNUSUAL_KEY, command, attempt(() -> route.apply(samples.unusual())));
+        Set<String> keys = new HashSet<>(plain == null ? List.of() : List.of(plain.get(1)));
+        for (Object sample : Objects.requireNonNullElse(attempt(samples::withOtherConstants), List.of())) {
+            List<String> other = attempt(() -> route.apply(sample));
+            if (other != null && keys.add(other.get(1))) {
+                put(Topic.CONSTANT_KEY, command + " " + keys.size(), other);
+            }
+        }
+    }
+
+    /** What stands for a sample in a large release: the hashes of its owner and of its value. */
+    public static List<String> abridged(List<String> sample) {
+        return Stream.of(sample.subList(0, 2), sample.subList(2, sample.size()))
+                .map(fields -> Integer.toString(Math.floorMod(fields.hashCode(), HASHES), Character.MAX_RADIX))
+                .toList();
+    }
+
+    /** Whether the fields of a sample are the result of {@link #abridged}. */
+    public static boolean isAbridged(List<String> sample) {
+        return sample.size() == 2;
     }
 
     /** Leaves out the framework's types, which differ between a group and a shard. */
@@ -198,6 +233,12 @@ public record ReleaseFacts(Map<String, List<String>> items) {
     String text() {
         Map<String, List<String>> kept = new TreeMap<>(items);
         String text = packed(kept);
+        if (text.length() > TEXT_CHARS_MAX) {
+            Stream.of(Topic.KEY, Topic.UNUSUAL_KEY, Topic.CONSTANT_KEY)
+                    .forEach(topic ->
+                            about(topic).forEach((name, sample) -> kept.put(topic + " " + name, abridged(sample))));
+            text = packed(kept);
+        }
         for (int last = Topic.values().length - 1; text.length() > TEXT_CHARS_MAX; last--) {
             String prefix = Topic.values()[last] + " ";
             kept.keySet().removeIf(item -> item.startsWith(prefix));
@@ -216,7 +257,7 @@ public record ReleaseFacts(Map<String, List<String>> items) {
                 .encodeToString(bytesOf(new DeflaterInputStream(new ByteArrayInputStream(lines.getBytes(UTF_8)))));
     }
 
-    /** Those of the release that has last applied a command. They are empty if that ran on 0.5.0. */
+    /** Those of the last release that all running voters have had. They are empty below feature level 8. */
     public static ReleaseFacts in(@Nullable StoredSchema schema) {
         TypeFingerprint stored =
                 schema == null ? null : schema.history().adopted().get(DeclaredSchema.FACTS);

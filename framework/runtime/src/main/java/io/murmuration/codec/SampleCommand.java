@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.lang.reflect.Constructor;
 import java.math.BigDecimal;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Currency;
 import java.util.Deque;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +26,13 @@ public final class SampleCommand {
     /** How many different rejections by one constructor are followed up. */
     private static final int REJECTIONS_MAX = 16;
 
+    private static final int CONSTANTS_MAX = 32;
+
     private final Class<?> type;
     private final int position;
+
+    /** The size of the largest enum in the samples so far. */
+    private int constants;
 
     /** For each record in the command, the components to replace. The search runs once, because it is slow. */
     private final Map<List<Object>, Map<Integer, Object>> replacements = new HashMap<>();
@@ -34,6 +41,17 @@ public final class SampleCommand {
     public SampleCommand(Class<?> type, int position) {
         this.type = type;
         this.position = position;
+    }
+
+    /** One sample for each constant of the command's largest enum but the first, up to a limit. */
+    List<Object> withOtherConstants() {
+        List<Object> samples = new ArrayList<>();
+        for (int ordinal = 1; ordinal < Math.min(constants, CONSTANTS_MAX); ordinal++) {
+            Values values = new Values("", false);
+            values.ordinal = ordinal;
+            Stream.ofNullable(build(values)).forEach(samples::add);
+        }
+        return samples;
     }
 
     /** Returns null if the type has no such scalar, or rejects the values. */
@@ -60,6 +78,7 @@ public final class SampleCommand {
         private final String key;
         private final boolean unusual;
         private int seen;
+        private int ordinal;
 
         Values(String key, boolean unusual) {
             super(TypeFactory.defaultInstance());
@@ -70,6 +89,14 @@ public final class SampleCommand {
         @Override
         Object scalar(Object value) {
             return seen++ == position ? inPlaceOf(value, key) : unusual ? unusualFor(value) : value;
+        }
+
+        @Override
+        Object constant(Class<?> declared) throws NoSample {
+            Object first = super.constant(declared);
+            Object[] all = Objects.requireNonNull(declared.getEnumConstants());
+            constants = Math.max(constants, all.length);
+            return ordinal < all.length ? all[ordinal] : first;
         }
 
         @Override

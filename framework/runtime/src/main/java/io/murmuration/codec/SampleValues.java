@@ -106,7 +106,7 @@ class SampleValues {
         throw new NoSample("Cannot build a sample of " + type.toCanonical() + ".");
     }
 
-    // A subclass may choose other values in these three steps.
+    // A subclass may choose other values in these four steps.
 
     Object scalar(Object value) {
         return value;
@@ -121,7 +121,7 @@ class SampleValues {
         return canonical.newInstance(values);
     }
 
-    private static Object constant(Class<?> type) throws NoSample {
+    Object constant(Class<?> type) throws NoSample {
         Object[] constants = type.getEnumConstants();
         if (constants == null || constants.length == 0) {
             throw new NoSample(type.getName() + " has no constants.");

@@ -86,6 +86,21 @@ final class TypeShapes {
         return Collections.unmodifiableMap(versions);
     }
 
+    Map<String, String> otherNames() {
+        Map<String, String> written = new TreeMap<>();
+        for (Class<?> type : described) {
+            String stored = aliases.stored(type);
+            aliases.names(type.getName()).stream().skip(1).forEach(name -> written.put(name, stored));
+            for (String part : Aliases.partsOf(type)) {
+                aliases.names(type, part).stream()
+                        .skip(1)
+                        .forEach(name -> written.put(stored + Codec.PART_SEPARATOR + name, aliases.stored(type, part)));
+            }
+        }
+        written.keySet().removeAll(shapes.keySet());
+        return written;
+    }
+
     Set<Class<?>> described() {
         return described;
     }

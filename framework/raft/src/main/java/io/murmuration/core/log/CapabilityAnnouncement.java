@@ -27,6 +27,7 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
     private static final String UNADOPTED = "unadopted";
     private static final String UNREADABLE = "unreadable";
     private static final String INDICES_LACKED = "indices-lacked";
+    private static final String OTHER_FACTS = "other-facts";
 
     private static final String DISK = "disk";
     private static final String LEVEL = "feature-level=";
@@ -83,7 +84,8 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
         return new ReleaseFit(
                 settings.containsKey(UNADOPTED) ? ReleaseFit.Adoption.NOT_ADOPTED : ReleaseFit.Adoption.UNKNOWN,
                 settings.containsKey(UNREADABLE),
-                lacked.matches("[0-9]{1,9}") ? Integer.parseInt(lacked) : 0);
+                lacked.matches("[0-9]{1,9}") ? Integer.parseInt(lacked) : 0,
+                settings.containsKey(OTHER_FACTS));
     }
 
     /** Adds what a member has learned about its release. {@code yieldsTo} may be empty. */
@@ -96,6 +98,9 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
         }
         if (fit.unreadable()) {
             all.put(UNREADABLE, "");
+        }
+        if (fit.otherFacts()) {
+            all.put(OTHER_FACTS, "");
         }
         if (fit.indicesLacked() > 0) {
             all.put(INDICES_LACKED, String.valueOf(fit.indicesLacked()));

@@ -110,7 +110,10 @@ final class MemberReleases {
                 return false;
             }
         }
-        return stalled.isEmpty() && !state.fit().unreadable() && state.fit().indicesLacked() == 0;
+        return stalled.isEmpty()
+                && !state.fit().unreadable()
+                && state.fit().indicesLacked() == 0
+                && !state.fit().otherFacts();
     }
 
     /** The test for the voters whose types limit what this leader writes. */
@@ -228,7 +231,9 @@ final class MemberReleases {
                 !releases.keySet().containsAll(running),
                 mayDefer,
                 running.stream()
-                        .allMatch(peer -> hasAnnounced(peer) && releaseOf(peer).equals(own)),
+                        .allMatch(peer -> hasAnnounced(peer)
+                                && releaseOf(peer).equals(own)
+                                && (!state.fit().otherFacts() || fitOf(peer).otherFacts())),
                 readers().stream()
                         .filter(peer -> running.contains(peer) || replication.answers(peer, now))
                         .map(Peer::node)

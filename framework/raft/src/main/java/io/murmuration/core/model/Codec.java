@@ -409,6 +409,16 @@ public interface Codec {
     }
 
     /**
+     * Lists the aliases that are read but not written.
+     *
+     * @return the written name, by each other name of a type and by each other {@code Type#part}
+     * @since 0.6.0
+     */
+    default Map<String, String> otherNames() {
+        return Map.of();
+    }
+
+    /**
      * Hashes the Jackson annotations of the stored types.
      *
      * @return by stored name, a hash for each type that has any

@@ -6,12 +6,13 @@ package io.murmuration.core.model;
  *
  * @param unreadable whether the release has failed to read a value that may still be stored
  * @param indicesLacked how many of the group's indices it does not declare, or has wrong entries of
+ * @param otherFacts whether the group has recorded other {@linkplain Codec#releaseFacts facts} than this release's
  */
-public record ReleaseFit(Adoption adoption, boolean unreadable, int indicesLacked) {
+public record ReleaseFit(Adoption adoption, boolean unreadable, int indicesLacked, boolean otherFacts) {
 
     /** That of a release that can maintain all indices. */
     public ReleaseFit(Adoption adoption, boolean unreadable) {
-        this(adoption, unreadable, 0);
+        this(adoption, unreadable, 0, false);
     }
 
     /** That of a plain state, of a Machine that has yet to report, and of a member before 0.6.0. */

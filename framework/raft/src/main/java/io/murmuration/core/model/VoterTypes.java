@@ -11,7 +11,8 @@ import java.util.Set;
  * @param silent the voters that count as stopped
  * @param incomplete whether a voter that counts as running has yet to announce its types to this leader
  * @param mayDefer whether commands may wait for a leadership transfer. Otherwise they are refused
- * @param uniform whether all voters that count as running have the leader's types, and no others
+ * @param uniform whether all voters that count as running have the leader's types and no others, and none still has
+ *     recorded facts that the leader would replace
  * @param readers the voters that should lead if this node cannot read a stored value
  * @param othersMayRead whether any other voter, running or not, has not reported such a value itself
  * @param indicesLacked the voters that could lead instead of this node, and how many indices each cannot maintain

@@ -250,10 +250,13 @@ final class EntityScanDriver {
         int lacked = adoption == Adoption.UNKNOWN
                 ? 0
                 : Objects.requireNonNull(core.appliedState().schema()).indicesLacked();
+        boolean otherFacts = adoption != Adoption.UNKNOWN
+                && Objects.requireNonNull(core.appliedState().schema()).hasOtherFacts();
         if (unreadable != reported.unreadable()
+                || otherFacts != reported.otherFacts()
                 || adoption != reported.adoption()
                 || lacked != reported.indicesLacked()) {
-            reported = new ReleaseFit(adoption, unreadable, lacked);
+            reported = new ReleaseFit(adoption, unreadable, lacked, otherFacts);
             host.toLog(new LogMessage.ReleaseIs(reported));
         }
     }

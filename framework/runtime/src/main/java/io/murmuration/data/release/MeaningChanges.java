@@ -25,10 +25,12 @@ import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.StateWrapper;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -81,23 +83,19 @@ final class MeaningChanges {
 
     /** Reports what the declarations show. */
     void compare(Snapshot head, boolean sharded) {
-        compareInitial(kinds.all().get(0), () -> contentOf(codec.decodeState(head.state())));
+        Kind first = kinds.all().get(0);
+        if (before.about(Topic.INITIAL).containsKey(first.name())) {
+            compareRecordedInitial(first); // The head has that of whichever release took the backup.
+        } else {
+            compareInitial(first, () -> contentOf(codec.decodeState(head.state())));
+        }
         kinds.all().stream().skip(1).forEach(this::compareRecordedInitial);
         compareRetention();
         compareAnnotations();
         if (!sharded) {
             comparePartitions(); // The rule of a service is in the names of its shards.
         }
-        before.about(Topic.KEY).forEach((command, sample) -> {
-            if (hasSameKey(command, sample, BREAKING)) {
-                List<String> unusual = before.about(Topic.UNUSUAL_KEY).get(command);
-                var unused = unusual == null || hasSameKey(command, unusual, STEP);
-            }
-        });
-        if (before.about(Topic.KEY).isEmpty()) {
-            report.skipped("The backup records no keys of sample commands, as in 0.5.0 and earlier. A changed key"
-                    + " function therefore shows only in a pending timer, or with --replay.");
-        }
+        compareKeys();
         if (knowsReplies()) {
             compareReplies();
             compareUses(Topic.COMMAND, "a command");
@@ -193,13 +191,13 @@ final class MeaningChanges {
         stored.shapes().keySet().stream()
                 .filter(type ->
                         codec.typeShapes().containsKey(type) && !Objects.equals(former.get(type), now.get(type)))
-                .forEach(
-                        type -> report.add(
-                                STEP,
-                                "The Jackson annotations of " + type
-                                        + " change, or the constants of that annotated enum."
-                                        + " They decide its stored form, and running members do not compare them. Add a"
-                                        + " migration, or test that each release reads what the other writes as the same value."));
+                .forEach(type -> report.add(
+                        STEP,
+                        "The Jackson annotations of " + type
+                                + " change, or the constants of that annotated enum."
+                                + " They decide its stored form, and running members do not compare them. Add a"
+                                + " migration, or test that each release reads what the other writes as"
+                                + " the same value."));
     }
 
     private void comparePartitions() {
@@ -213,10 +211,38 @@ final class MeaningChanges {
         }
     }
 
-    /** A sample that this release cannot read is of a type whose change has its own line. */
-    private boolean hasSameKey(String type, List<String> sample, Verdict verdict) {
+    private void compareKeys() {
+        Set<String> changed = new HashSet<>();
+        for (Topic topic : List.of(Topic.KEY, Topic.CONSTANT_KEY, Topic.UNUSUAL_KEY)) {
+            Map<String, List<String>> now = after.about(topic);
+            before.about(topic).forEach((name, sample) -> {
+                String type = name.split(" ", -1)[0];
+                List<String> whole = ReleaseFacts.isAbridged(sample) ? now.get(name) : sample;
+                if (whole != null
+                        && !changed.contains(type)
+                        && !hasSameKey(type, sample, whole, topic == Topic.UNUSUAL_KEY ? STEP : BREAKING)) {
+                    changed.add(type);
+                }
+            });
+        }
+        if (before.about(Topic.KEY).isEmpty()) {
+            report.skipped("The backup records no keys of sample commands, "
+                    + (before.items().isEmpty()
+                            ? "as in 0.5.0 and earlier"
+                            : "because there are too many or none could be built")
+                    + ". A changed key function therefore shows only in a pending timer, or with --replay.");
+        }
+    }
+
+    /** A sample that this release cannot read or build is of a type whose change has its own line. */
+    private boolean hasSameKey(String type, List<String> recorded, List<String> sample, Verdict verdict) {
         Object command = ReleaseFacts.attempt(() -> codec.decode(ReleaseFacts.valueIn(sample)));
         String change = command == null ? null : changeOfOwner(command, sample.get(0), sample.get(1));
+        if (ReleaseFacts.isAbridged(recorded)) {
+            List<String> now = ReleaseFacts.abridged(sample);
+            boolean moved = now.get(1).equals(recorded.get(1)) && !now.equals(recorded);
+            change = moved ? "is now for " + entity(sample.get(0), sample.get(1)) : null;
+        }
         if (command == null || change == null) {
             return true;
         }

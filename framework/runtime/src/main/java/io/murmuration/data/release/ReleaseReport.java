@@ -131,8 +131,8 @@ public final class ReleaseReport {
         return unknowns.isEmpty()
                 ? new Rollback(
                         Outlook.POSSIBLE,
-                        List.of(
-                                "The previous release reads all that this one can store, unless a constructor now accepts more."))
+                        List.of("The previous release reads all that this one can store, unless a"
+                                + " constructor now accepts more."))
                 : new Rollback(Outlook.UNKNOWN, List.copyOf(unknowns));
     }
 

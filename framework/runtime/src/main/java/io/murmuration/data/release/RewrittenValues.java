@@ -42,12 +42,17 @@ final class RewrittenValues {
         try {
             Set<String> kept = new HashSet<>(scalarsOf(again));
             return scalarsOf(stored).stream()
-                    .filter(scalar -> !kept.contains(scalar))
+                    .filter(scalar -> !kept.contains(scalar) && !hasFormerName(scalar, codec))
                     .findFirst()
                     .orElse(null);
         } catch (IOException customFormat) {
             return null;
         }
+    }
+
+    private static boolean hasFormerName(String scalar, Codec codec) {
+        List<String> words = List.of(scalar.split(" = ", 2));
+        return codec.otherNames().keySet().stream().map(StoredNames::simple).anyMatch(words::contains);
     }
 
     private static List<String> scalarsOf(Encoded value) throws IOException {

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
 
     /** BigDecimal is not among them, because the others do not read even a whole one. */
     private static final List<String> WHOLE_NUMBERS = List.of("byte", "short", "int", "long", "BigInteger");
+
+    private static final List<String> BOXED_NUMBERS = List.of("Byte", "Short", "Integer", "Long", "BigInteger");
+    private static final List<String> OPTIONAL_NUMBERS = List.of("OptionalInt", "OptionalLong");
 
     /** Replicas replay logged results and not commands, so no snapshot is needed. */
     static final String RETIRE = " If it was renamed, add an alias. Otherwise first stop using it, and wait until no"
@@ -107,8 +111,9 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
                     "The stored schema lists no types, because there are too many. Only values were checked.");
             return;
         }
+        Map<String, String> shapes = new StoredNames(codec.otherNames(), report).applyTo(stored.shapes());
         for (String type : codec.typeShapes().keySet()) {
-            if (!stored.shapes().containsKey(type)) {
+            if (!shapes.containsKey(type)) {
                 report.add(SAFE, "The type " + type + " is new.");
                 if (!migrated.contains(type)) {
                     report.endsRollbackOnceUsed("the type " + type);
@@ -116,7 +121,7 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
             }
         }
         compareClassesOfFields(migrated, report);
-        stored.shapes().forEach((type, before) -> {
+        shapes.forEach((type, before) -> {
             String after = codec.typeShapes().get(type);
             if (after != null && (before.equals(after) || before.equals(DeclaredSchema.hashOf(after)))) {
                 return;
@@ -189,7 +194,8 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
                 Shape.parse(codec.typeShapes().getOrDefault(type, "")).parts();
         return Shape.parse(stored.shapes().getOrDefault(type, "")).parts().entrySet().stream()
                 .allMatch(field -> field.getValue().equals(now.getOrDefault(field.getKey(), field.getValue()))
-                        || WHOLE_NUMBERS.contains(field.getValue()));
+                        || WHOLE_NUMBERS.contains(field.getValue())
+                        || isWidened(field.getValue(), Objects.requireNonNull(now.get(field.getKey()))));
     }
 
     /** Shapes refer to other types by their simple names. */
@@ -237,13 +243,28 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
                         change
                                 + " Older values have it. If it was renamed, add an alias. Otherwise add a"
                                 + " migration that removes it.");
-            } else if (WHOLE_NUMBERS.contains(old) && WHOLE_NUMBERS.indexOf(old) < WHOLE_NUMBERS.indexOf(now)) {
+            } else if (isWidened(old, now)) {
                 report.add(SAFE, change);
                 report.endsRollbackOnceUsed("the wider range of " + name + " in " + type);
             } else {
                 report.add(STEP, change + " Add a migration, or test that each release reads what the other writes.");
             }
         }
+    }
+
+    /**
+     * Whether two types differ only in whole numbers that have become wider, also boxed ones and those in containers.
+     */
+    private static boolean isWidened(String old, String now) {
+        String[] before = old.split("\\b", -1);
+        String[] after = now.split("\\b", -1);
+        return before.length == after.length
+                && !old.contains("byte[")
+                && IntStream.range(0, before.length)
+                        .allMatch(at -> before[at].equals(after[at])
+                                || Stream.of(WHOLE_NUMBERS, BOXED_NUMBERS, OPTIONAL_NUMBERS)
+                                        .anyMatch(order -> order.contains(before[at])
+                                                && order.indexOf(before[at]) < order.indexOf(after[at])));
     }
 
     private static boolean mayBeAbsent(@Nullable String type) {

@@ -80,13 +80,17 @@ public record Change(
         return result.reply();
     }
 
-    /** The application's values in the reply, timers, effects and events. */
-    public Stream<Encoded> messages() {
-        Encoded answer = reply() instanceof Reply.Replied replied && !replied.isVoid()
+    /** The value of the reply or of a typed rejection, or null. */
+    public @Nullable Encoded answer() {
+        return reply() instanceof Reply.Replied replied && !replied.isVoid()
                 ? replied.value()
                 : reply() instanceof Reply.Declined declined ? declined.value() : null;
+    }
+
+    /** The application's values in the reply, timers, effects and events. */
+    public Stream<Encoded> messages() {
         return Stream.concat(
-                Stream.ofNullable(answer), actions.stream().flatMap(each -> Stream.ofNullable(each.value())));
+                Stream.ofNullable(answer()), actions.stream().flatMap(each -> Stream.ofNullable(each.value())));
     }
 
     /** The edits that change or delete an entity or a row. */

@@ -6,6 +6,7 @@ import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.result.ResultWriter;
+import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.DryRun;
@@ -16,6 +17,7 @@ import io.murmuration.core.model.VoterTypes.Voter;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Action;
+import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.IndexNotReady;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.StoredRelations;
@@ -159,7 +161,7 @@ record ReleaseGuard(AppliedState<?> state, DryRun request, BiPredicate<String, S
     }
 
     private boolean mayAdopt(TypeFingerprint own) {
-        return own.type().equals(TypeHistory.RELEASE)
+        return (own.type().equals(TypeHistory.RELEASE) || own.type().equals(DeclaredSchema.FACTS))
                 ? request.voters().uniform()
                 : voters().stream().allMatch(voter -> new VoterForms(voter).reads(own));
     }
@@ -189,10 +191,16 @@ record ReleaseGuard(AppliedState<?> state, DryRun request, BiPredicate<String, S
     }
 
     private @Nullable Refusal checkWritten(PreparedEntry next, Change change, Set<String> ofTimer, Standing types) {
-        Set<String> used = partsOf(Stream.concat(
-                valuesIn(change.valueEdits().map(edit -> Objects.requireNonNull(edit.value()))), change.messages()));
+        List<ManagedTables.Prepared> actions = change.actions().stream()
+                .filter(each -> !(each.action() instanceof Action.Publish && othersLackFeed(types)))
+                .toList();
+        Set<String> used = partsOf(Stream.of(
+                        valuesIn(change.valueEdits().map(edit -> Objects.requireNonNull(edit.value()))),
+                        Stream.ofNullable(change.answer()),
+                        actions.stream().flatMap(each -> Stream.ofNullable(each.value())))
+                .flatMap(values -> values));
         used.addAll(partsOfWrappers(change));
-        change.actions().forEach(action -> used.addAll(partsOfOutput(action)));
+        actions.forEach(action -> used.addAll(partsOfOutput(action)));
         change.valueEdits()
                 .filter(edit -> Objects.requireNonNull(edit.value()).length > 0)
                 .forEach(
@@ -227,6 +235,16 @@ record ReleaseGuard(AppliedState<?> state, DryRun request, BiPredicate<String, S
             }
         }
         return null;
+    }
+
+    /** Such voters read no events, and would publish none if they led. */
+    private boolean othersLackFeed(Standing types) {
+        MachineOptions.Publishing feed = state.blueprint().machine().options().publishing();
+        return feed != null
+                && types.isReleaseAdopted()
+                && voters().stream()
+                        .allMatch(voter ->
+                                voter.lacks().contains(state.blueprint().codec().storedName(feed.type())));
     }
 
     private Set<String> partsOfOutput(ManagedTables.Prepared output) {

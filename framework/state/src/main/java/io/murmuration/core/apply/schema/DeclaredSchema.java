@@ -52,6 +52,12 @@ public final class DeclaredSchema {
                 TypeHistory.EMPTY.adopting(fingerprints(kinds, bareTypes(kinds, machine.options()), codec, withFacts)));
     }
 
+    /** Whether both descriptions have {@link #FACTS}, and those differ. */
+    static boolean differInFacts(StoredSchema one, StoredSchema other) {
+        TypeFingerprint facts = one.history().adopted().get(FACTS);
+        return facts != null && !facts.equals(other.history().adopted().getOrDefault(FACTS, facts));
+    }
+
     /** The classes of the JDK that are stored on their own, which no shape shows. */
     private static String bareTypes(Kinds kinds, MachineOptions options) {
         List<String> uses = new ArrayList<>();

@@ -86,7 +86,8 @@ public final class ReplicaSchema {
             Set<String> dropping,
             Set<String> dropped,
             Set<String> undescribed,
-            boolean otherRelations) {}
+            boolean otherRelations,
+            boolean otherFacts) {}
 
     public ReplicaSchema(StateMachine<?> machine, Codec codec, EntityStore store) {
         this.machine = machine;
@@ -298,7 +299,8 @@ public final class ReplicaSchema {
                     dropping,
                     check.stored().dropped(),
                     undescribed,
-                    !kinds.relations().equals(check.stored().relations().keySet()));
+                    !kinds.relations().equals(check.stored().relations().keySet()),
+                    DeclaredSchema.differInFacts(check.stored(), check.declared()));
         }
         return comparison;
     }
@@ -390,6 +392,11 @@ public final class ReplicaSchema {
         return types().superseded().values().stream()
                 .filter(loss -> !codec.mayDropFieldsOf(loss.id()))
                 .toList();
+    }
+
+    /** Whether the state has the {@link DeclaredSchema#FACTS} of another release. */
+    public boolean hasOtherFacts() {
+        return comparison().otherFacts();
     }
 
     /** Whether the state has a description. */
