@@ -519,7 +519,7 @@ tests:
           - exp_labels: {job: murmuration, kind: held, severity: warning}
             exp_annotations:
               summary: "Nodes of murmuration have held timers, effects or projections for 30 minutes."
-              description: "After your review, remove murmuration.hold and restart the nodes."
+              description: "After your review, run murmuration release, or remove murmuration.hold if it is set."
       - {alertname: MurmurationWorkHeld, eval_time: 45m, exp_alerts: []}
 
   - name: Processes exit

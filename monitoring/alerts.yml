@@ -399,7 +399,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Nodes of {{ $labels.job }} have held timers, effects or projections for 30 minutes."
-          description: "After your review, remove murmuration.hold and restart the nodes."
+          description: "After your review, run murmuration release, or remove murmuration.hold if it is set."
 
       - alert: MurmurationUpgradePending
         expr: |

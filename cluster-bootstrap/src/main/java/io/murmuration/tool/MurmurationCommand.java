@@ -8,11 +8,13 @@ import io.murmuration.tool.admin.EffectsCommand;
 import io.murmuration.tool.admin.EntityCommand;
 import io.murmuration.tool.admin.EraseCommand;
 import io.murmuration.tool.admin.ExplainCommand;
+import io.murmuration.tool.admin.HoldCommand;
 import io.murmuration.tool.admin.MembersCommand;
 import io.murmuration.tool.admin.OkToStopCommand;
 import io.murmuration.tool.admin.ProjectionsCommand;
 import io.murmuration.tool.admin.PurgeCommand;
 import io.murmuration.tool.admin.RebuildIndexCommand;
+import io.murmuration.tool.admin.ReleaseCommand;
 import io.murmuration.tool.admin.ReseedCommand;
 import io.murmuration.tool.admin.ShardsCommand;
 import io.murmuration.tool.admin.SnapshotCommand;
@@ -67,6 +69,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
             TimersCommand.class,
             ProjectionsCommand.class,
             EffectsCommand.class,
+            HoldCommand.class,
+            ReleaseCommand.class,
             RebuildIndexCommand.class,
             MembersCommand.class,
             TransferCommand.class,

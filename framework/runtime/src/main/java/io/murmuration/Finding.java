@@ -232,7 +232,8 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          */
         DISK_FULL,
         /**
-         * Timers, effects or projections wait until an operator removes them from {@code murmuration.hold}.
+         * Timers, effects or projections wait until an operator runs {@code murmuration release}, or removes them from
+         * the setting {@code murmuration.hold}.
          *
          * @since 0.5.0
          */

@@ -57,29 +57,38 @@ final class HoldIT {
 
     private final List<String> mailed = new CopyOnWriteArrayList<>();
     private final List<Events> targets = List.of(new Events(), new Events());
-    private final ShardedGroup<Entities<String>> definition = ShardedGroup.of(
-                    "shop",
-                    Entities.startingFrom("", Change.class, Change::key)
-                            .on(
-                                    Order.class,
-                                    (notes, order, meta) -> Applied.of(notes)
-                                            .schedule(order.name(), Duration.ZERO, new Note(order.key(), order.name()))
-                                            .emit("mail", new Mail(order.name()))
-                                            .publish(new Ordered(order.name())))
-                            .on(
-                                    Send.class,
-                                    (notes, send, meta) -> Applied.of(notes).emit("send", new Note(send.to(), "sent")))
-                            .on(Note.class, (notes, note, meta) -> Applied.of(notes + note.text() + ";"))
-                            .emitting(Mail.class)
-                            .emitting(Note.class)
-                            .publishing(Ordered.class, Orders.WEEK, 1 << 20)
-                            .answering(Show.class, Show::key, (notes, show) -> notes)
-                            .build(),
-                    ShardSettings.ofShards(2).withReplicationFactor(1))
-            .handling(Mail.class, (mail, delivery) -> {
-                mailed.add(mail.name() + " " + delivery.id());
-                return CompletableFuture.completedFuture(null);
-            });
+    private final CompletableFuture<Void> slowMail = new CompletableFuture<>();
+    private ShardedGroup<Entities<String>> definition = definition(1);
+
+    private ShardedGroup<Entities<String>> definition(int replicas) {
+        return ShardedGroup.of(
+                        "shop",
+                        Entities.startingFrom("", Change.class, Change::key)
+                                .on(
+                                        Order.class,
+                                        (notes, order, meta) -> Applied.of(notes)
+                                                .schedule(
+                                                        order.name(),
+                                                        Duration.ZERO,
+                                                        new Note(order.key(), order.name()))
+                                                .emit("mail", new Mail(order.name()))
+                                                .publish(new Ordered(order.name())))
+                                .on(
+                                        Send.class,
+                                        (notes, send, meta) ->
+                                                Applied.of(notes).emit("send", new Note(send.to(), "sent")))
+                                .on(Note.class, (notes, note, meta) -> Applied.of(notes + note.text() + ";"))
+                                .emitting(Mail.class)
+                                .emitting(Note.class)
+                                .publishing(Ordered.class, Orders.WEEK, 1 << 20)
+                                .answering(Show.class, Show::key, (notes, show) -> notes)
+                                .build(),
+                        ShardSettings.ofShards(2).withReplicationFactor(replicas))
+                .handling(Mail.class, (mail, delivery) -> {
+                    mailed.add(mail.name() + " " + delivery.id());
+                    return mail.name().equals("slow") ? slowMail : CompletableFuture.completedFuture(null);
+                });
+    }
 
     @AutoClose
     private Nodes nodes;
@@ -111,9 +120,17 @@ final class HoldIT {
     }
 
     private Projection start(String... options) {
-        shop = Sharding.get(nodes.start(1, "disk", options).system()).start(definition);
+        shop = member(1, options);
         join(shop.ready());
-        return new Projection("report", ClientFeed.of(shop, Ordered.class), FeedOffset.START, true, targets::get);
+        return project(shop);
+    }
+
+    private ShardedService member(int number, String... options) {
+        return Sharding.get(nodes.start(number, "disk", options).system()).start(definition);
+    }
+
+    private Projection project(ShardedService service) {
+        return new Projection("report", ClientFeed.of(service, Ordered.class), FeedOffset.START, true, targets::get);
     }
 
     private void awaitNotes(String key, String expected) {
@@ -129,6 +146,75 @@ final class HoldIT {
 
     private List<String> ids(String command) throws IOException {
         return new ObjectMapper().readTree(nodes.admin(0, command + " --json")).findValuesAsText("id");
+    }
+
+    @Test
+    void aStoredHoldWaitsForRunningWorkAndLastsUntilItsRelease(@TempDir Path folder) throws IOException {
+        nodes = new Nodes(folder, 3);
+        definition = definition(3);
+        shop = member(1);
+        member(2);
+        member(3);
+        join(shop.ready());
+        ShardedService client = Sharding.get(nodes.start(4, "disk").system()).client(definition);
+        project(client);
+        String ann = keysIn(0).get(0);
+        String bob = keysIn(1).get(0);
+        join(shop.ask(new Order(ann, "slow"), LONG));
+        awaitNotes(ann, "slow;");
+        await().atMost(LONG)
+                .until(() -> !mailed.isEmpty() && targets.get(0).names.contains("slow"));
+
+        assertThat(nodes.admin(2, "hold")).contains("--confirm shop");
+        assertThat(nodes.admin(1, "hold --confirm shop --timeout 5s"))
+                .contains(
+                        "Shard 0 of shop",
+                        "waits for the effect " + mailed.get(0).substring("slow ".length()));
+        slowMail.complete(null);
+        assertThat(nodes.admin(0, "hold --confirm shop")).contains("holds its timers, effects, projections");
+        assertThat(nodes.admin(0, "effects --service shop --json")).doesNotContain("\"id\"");
+        int calls = targets.get(0).calls.get() + targets.get(1).calls.get();
+        mailed.clear();
+        join(shop.ask(new Order(ann, "a"), LONG));
+        join(shop.ask(new Order(bob, "b"), LONG));
+
+        nodes.stop(2);
+        nodes.stop(3);
+        assertThat(nodes.admin(1, "hold --confirm shop --timeout 3s"))
+                .contains("Shard 0 of shop has not confirmed", "Shard 1 of shop has not confirmed");
+        member(2);
+        member(3);
+        shop = member(1, "--hold", "projections");
+        join(shop.ready());
+        await().atMost(LONG)
+                .ignoreException(AssertionError.class)
+                .until(() ->
+                        nodes.admin(0, "timers --service shop").split("waits for the end of the hold", -1).length == 3);
+        assertThat(nodes.admin(1, "explain --group " + definition.groupName(0)))
+                .contains("murmuration release timers effects projections --confirm");
+        assertThat(nodes.admin(0, "effects --service shop")).contains("This group holds");
+        assertThat(join(shop.query(new Show(bob), LONG))).isEmpty();
+
+        assertThat(nodes.admin(0, "release timers --confirm shop")).contains("still holds its effects, projections");
+        awaitNotes(bob, "b;");
+        assertThat(mailed).isEmpty();
+        assertThat(targets.get(0).calls.get() + targets.get(1).calls.get()).isEqualTo(calls);
+
+        assertThat(nodes.admin(1, "release --confirm shop")).contains("Node n1 still holds projections");
+        await().atMost(LONG)
+                .until(() -> mailed.size() >= 2
+                        && targets.get(0).names.contains("a")
+                        && targets.get(1).names.contains("b"));
+    }
+
+    @Test
+    void belowLevel8TheCommandsNameTheSetting(@TempDir Path folder) throws IOException {
+        nodes = new Nodes(folder, 1);
+        start("-Dmurmuration.feature-level-max=7");
+
+        assertThat(nodes.admin(1, "hold timers effects --confirm shop"))
+                .contains("Nothing was changed", "--hold timers,effects");
+        assertThat(nodes.admin(1, "release --confirm shop --json")).contains("hold_unsupported", "murmuration.hold");
     }
 
     @Test
@@ -156,7 +242,7 @@ final class HoldIT {
         await().atMost(LONG).until(() -> ids("effects" + group).size() == 2);
         List<String> effects = ids("effects" + group);
         assertThat(ids("timers" + group)).containsExactly(ann + "/old", ann + "/new");
-        assertThat(nodes.admin(0, "timers --service shop")).contains("waits for the end of murmuration.hold");
+        assertThat(nodes.admin(0, "timers --service shop")).contains("waits for the end of the hold");
         assertThat(nodes.admin(0, "projections")).contains("held");
         assertThat(nodes.admin(1, "explain" + group)).contains("holds timers, effects, projections");
         nodes.get(1, "/ready");

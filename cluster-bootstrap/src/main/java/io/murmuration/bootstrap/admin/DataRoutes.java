@@ -36,7 +36,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** The routes that show the entities of this node's groups and services, and purge them. */
+/** The routes that show the entities of this node's groups and services, purge them, and hold their work. */
 record DataRoutes(LocalNode node) {
     private static final int LIMIT_MAX = 1_000;
     private static final int LIMIT_DEFAULT = 100;
@@ -49,7 +49,7 @@ record DataRoutes(LocalNode node) {
     /** Lists the names, and no data, so it needs no credentials. */
     CompletionStage<StoreList> names() {
         var stores = Documents.map(node.stores(), each -> new StoreList.Store(each.group(), hasEntities(each)));
-        return CompletableFuture.completedStage(new StoreList(node.name(), stores));
+        return CompletableFuture.completedStage(new StoreList(node.name(), stores, Holds.words(node.held())));
     }
 
     private static boolean hasEntities(GroupClient store) {
@@ -61,6 +61,10 @@ record DataRoutes(LocalNode node) {
                 .filter(each -> each.group().equals(name))
                 .findFirst()
                 .orElseGet(() -> node.replica(name));
+    }
+
+    Operations.Work hold(String name, boolean holds, RequestBody body) {
+        return Holds.change(named(name), holds, body);
     }
 
     Operations.Work purge(String name, RequestBody body) {

@@ -57,7 +57,7 @@ record Feeds(LocalNode node) {
         String node =
                 lag.projection().node().isEmpty() ? null : lag.projection().node();
         String failure = lag.failure(held).isEmpty() ? null : lag.failure(held);
-        String state = held ? "held" : stateOf(lag);
+        String state = held || lag.projection().isHeld() ? "held" : stateOf(lag);
         return new ProjectionLag(
                 lag.projection().name(), node, state, lag.events(), lag.millis(), lag.retentionUsed(), failure);
     }

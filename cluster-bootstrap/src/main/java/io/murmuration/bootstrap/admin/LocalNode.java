@@ -18,6 +18,7 @@ import io.murmuration.bootstrap.health.HealthRules;
 import io.murmuration.bootstrap.health.ReplicaSurvey;
 import io.murmuration.bootstrap.tls.NodeTls;
 import io.murmuration.bootstrap.tls.TlsSettings;
+import io.murmuration.machine.internal.HeldWork;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -58,6 +59,11 @@ final class LocalNode {
 
     Duration electionTimeout() {
         return system.settings().config().getDuration("murmuration.election-timeout");
+    }
+
+    /** What this node's setting holds. */
+    Set<HeldWork> held() {
+        return HeldWork.parse(system.settings().config().getAnyRef(HeldWork.KEY));
     }
 
     Murmuration murmuration() {

@@ -1,5 +1,6 @@
 package io.murmuration.bootstrap.admin;
 
+import io.murmuration.Finding;
 import io.murmuration.PendingWork;
 import io.murmuration.PendingWork.Page;
 import io.murmuration.Replica;
@@ -7,6 +8,7 @@ import io.murmuration.bootstrap.admin.json.GroupDocuments.EffectItem;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.PendingPage;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.TimerItem;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -50,7 +52,12 @@ final class PendingDocuments {
         } catch (IllegalArgumentException invalid) {
             throw ApiException.badRequest(String.valueOf(invalid.getMessage()));
         }
-        return listed.thenCombine(replica.status(), (page, own) -> {
+        CompletionStage<Optional<String>> hold = replica.explain()
+                .thenApply(explained -> explained.findings().stream()
+                        .filter(each -> each.kind() == Finding.Kind.HELD)
+                        .map(Finding::message)
+                        .findFirst());
+        return listed.thenCompose(page -> replica.status().thenCombine(hold, (own, held) -> {
             List<D> items = Documents.map(page.items(), describe);
             return new PendingPage<>(
                     own.group(),
@@ -60,8 +67,9 @@ final class PendingDocuments {
                     page.index(),
                     page.total(),
                     page.next(),
-                    items);
-        });
+                    items,
+                    held.orElse(null));
+        }));
     }
 
     private static int limit(Query query) {

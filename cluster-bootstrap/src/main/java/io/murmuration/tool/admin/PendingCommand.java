@@ -139,6 +139,9 @@ abstract class PendingCommand<T> extends ServiceCommand {
                 "%,d of %,d %ss of group %s, as %s sees them at index %d.",
                 page.items().size(), page.total(), noun, target.group(), node, page.index());
         remark(page);
+        if (page.hold() != null) {
+            output.line("%s", page.hold());
+        }
         if (page.next() != null) {
             String shard = service == null ? "" : "--group " + target.group() + " ";
             output.line("For the next page, use %s--after %s", shard, page.next());

@@ -23,13 +23,24 @@ abstract class StoreCommand extends RemoteCommand {
     }
 
     final Store store() {
+        return find(group().orElse(service), false);
+    }
+
+    /** Also accepts one shard in {@code --group}. Without that or {@code --service}, the confirmed name chooses. */
+    final Store storeOrShard(@Nullable String confirmed) {
+        return find(group().orElse(service == null ? confirmed : service), group().isPresent());
+    }
+
+    private Store find(@Nullable String wanted, boolean mayBeShard) {
         checkService(service);
-        String wanted = group().orElse(service);
         return firstAnswer(connection.open(), node -> {
             List<String> names = node.get("stores", StoreList.class, statusTimeout()).stores().stream()
                     .map(StoreList.Store::name)
                     .toList();
             String name = wanted == null && names.size() == 1 ? names.get(0) : wanted;
+            if (name != null && mayBeShard && !names.contains(name)) {
+                return new Store(node, statuses(node).value().groups().get(0).group());
+            }
             if (name == null || !names.contains(name) || !isGroupName(name)) {
                 throw CommandException.unusable(
                         node.url() + " runs " + names.stream().limit(10).toList()

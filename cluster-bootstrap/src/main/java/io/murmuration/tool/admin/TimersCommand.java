@@ -1,6 +1,7 @@
 package io.murmuration.tool.admin;
 
 import io.murmuration.bootstrap.admin.json.GroupDocuments.TimerItem;
+import io.murmuration.core.apply.leader.TimerHold;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.text.Printable;
 import java.util.ArrayList;
@@ -40,7 +41,9 @@ public final class TimersCommand extends PendingCommand<TimerItem> {
             detail.add("key " + Printable.quoted(timer.key()));
         }
         if (timer.waitsFor() != null) {
-            String cause = ManagedState.Parked.causeOf(timer.waitsFor());
+            String cause = timer.waitsFor().equals(TimerHold.QUEUE)
+                    ? "the end of the hold"
+                    : ManagedState.Parked.causeOf(timer.waitsFor());
             detail.add("waits for "
                     + (cause == null ? "effect key " + Printable.quoted(timer.waitsFor()) : Printable.of(cause)));
         }

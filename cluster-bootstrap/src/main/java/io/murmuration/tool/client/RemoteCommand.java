@@ -44,7 +44,8 @@ public abstract class RemoteCommand implements Callable<Integer> {
     @Option(
             names = "--group",
             paramLabel = "NAME",
-            description = "A group, such as bank or the shard shop-0-of-4; for entity, projections and purge also a"
+            description = "A group, such as bank or the shard shop-0-of-4; for entity, hold, projections, purge and"
+                    + " release also a"
                     + " sharded service. Optional if the node has only one.")
     private @Nullable String group;
 

@@ -19,6 +19,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.CellLayout;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.internal.StoredSchema;
@@ -170,7 +171,8 @@ final class BackupBuilder implements Item.Sink, Closeable {
                 new ManagedState.Retention(
                         Math.max(one.retention().millis(), other.retention().millis()),
                         Math.max(one.retention().bytes(), other.retention().bytes())),
-                Math.max(one.featureLevel(), other.featureLevel()));
+                Math.max(one.featureLevel(), other.featureLevel()),
+                HeldWork.union(one.held(), other.held()));
     }
 
     private UUID idOf(String name) {

@@ -21,6 +21,7 @@ import io.murmuration.data.BackupRows;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.CellLayout;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.PendingUpgrade;
@@ -132,7 +133,8 @@ final class BackupReader {
                     head.elapsedMillis(),
                     head.managed().version(),
                     head.managed().retention(),
-                    Math.max(Item.Shard.LEVEL_MIN, head.members().featureLevel()));
+                    Math.max(Item.Shard.LEVEL_MIN, head.members().featureLevel()),
+                    HeldWork.ofBits(head.managed().held()));
         }
     }
 

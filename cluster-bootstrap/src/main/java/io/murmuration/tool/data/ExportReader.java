@@ -3,6 +3,7 @@ package io.murmuration.tool.data;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.codec.ValueJson;
+import io.murmuration.core.apply.LevelRules;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -13,6 +14,7 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.CellLayout;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Partitions;
@@ -112,6 +114,9 @@ final class ExportReader {
         while (shards.size() < layout.groups()) {
             ExportLine shard = next("shard");
             shard.number("shard", shards.size(), shards.size());
+            int level = shard.has("meta.featureLevel")
+                    ? (int) shard.number("meta.featureLevel", Item.Shard.LEVEL_MIN, FeatureLevel.LATEST)
+                    : Item.Shard.LEVEL_MIN;
             shards.add(new Item.Shard(
                     new EntryId(Math.max(1, shard.count("meta.index")), Math.max(1, shard.count("meta.term"))),
                     shard.time("meta.time"),
@@ -120,11 +125,21 @@ final class ExportReader {
                     new ManagedState.Retention(
                             shard.number("meta.keyMillis", 0, Long.MAX_VALUE),
                             shard.number("meta.keyBytes", 0, Long.MAX_VALUE)),
-                    shard.has("meta.featureLevel")
-                            ? (int) shard.number("meta.featureLevel", Item.Shard.LEVEL_MIN, FeatureLevel.LATEST)
-                            : Item.Shard.LEVEL_MIN));
+                    level,
+                    holdOf(shard, level)));
         }
         return new Item.Cut(layout, taken, shards, schema == null ? null : schema.carried());
+    }
+
+    private static Set<HeldWork> holdOf(ExportLine shard, int level) {
+        Set<HeldWork> held = shard.has("meta.hold") ? shard.parsed("meta.hold", HeldWork::parse) : Set.of();
+        if (!held.isEmpty() && !new LevelRules(level, false).storesHold()) {
+            throw new BadField(
+                    "meta.hold",
+                    "Feature level " + level + " cannot store a hold. Remove it, and start the nodes with "
+                            + HeldWork.KEY + ".");
+        }
+        return held;
     }
 
     private ExportLine next(String record) throws IOException {

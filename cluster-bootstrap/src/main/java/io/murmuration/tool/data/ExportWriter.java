@@ -7,6 +7,7 @@ import io.murmuration.codec.ValueJson;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.sharding.backup.BackupManifest;
@@ -89,6 +90,9 @@ final class ExportWriter implements Item.Sink {
                     .put("keyBytes", Long.toString(shard.retention().bytes()));
             if (shard.featureLevel() > Item.Shard.LEVEL_MIN) {
                 meta.put("featureLevel", shard.featureLevel());
+            }
+            if (!shard.held().isEmpty()) {
+                meta.put("hold", HeldWork.words(shard.held()));
             }
             write(line("shard")
                     .put("shard", number)

@@ -7,12 +7,14 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +55,8 @@ sealed interface Item {
             long elapsedMillis,
             int version,
             ManagedState.Retention retention,
-            int featureLevel) {
+            int featureLevel,
+            Set<HeldWork> held) {
         /** The lowest level that has rows. */
         static final int LEVEL_MIN = FeatureLevel.CHECKED_REPLAY;
 
@@ -61,7 +64,7 @@ sealed interface Item {
         static final int LEVEL_DESCRIBED = FeatureLevel.LOGGED_RESULTS;
 
         static Shard empty(int version, int featureLevel) {
-            return new Shard(new EntryId(1, 1), 0, 0, version, ManagedState.Retention.INITIAL, featureLevel);
+            return new Shard(new EntryId(1, 1), 0, 0, version, ManagedState.Retention.INITIAL, featureLevel, Set.of());
         }
     }
 

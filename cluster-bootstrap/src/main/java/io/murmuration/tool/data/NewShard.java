@@ -23,6 +23,7 @@ import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableWriter;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.CellLayout;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.tool.cli.CommandException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -172,7 +173,7 @@ final class NewShard {
                         List.of(),
                         List.of(),
                         state,
-                        managed),
+                        managed.holding(HeldWork.bits(start.held()))),
                 Long.MAX_VALUE);
     }
 

@@ -13,10 +13,13 @@ import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.text.Printable;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.SchemaChange;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Prints entries and records as JSON, one object per line. */
@@ -68,6 +71,12 @@ record JsonLines(PrintWriter out, CommandReader commands, Bytes bytes) implement
             if (completed.result() != null) {
                 put(line, completed.result());
             }
+        } else if (payload instanceof Payload.HoldReport report) {
+            line.put("type", "hold-report");
+            line.put("request", report.request());
+            line.put("leader", report.leader());
+            line.put("setting", HeldWork.words(HeldWork.ofBits(report.setting())));
+            line.put("running", report.running().stream().map(UUID::toString).collect(Collectors.joining(" ")));
         } else if (payload instanceof Payload.RetentionSet set) {
             line.put("type", "key-retention");
             line.put("retentionMillis", set.retention().millis());

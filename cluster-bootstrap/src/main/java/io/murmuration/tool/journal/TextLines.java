@@ -64,6 +64,9 @@ record TextLines(PrintWriter out, CommandReader commands) implements EntryWalk.S
                     + (completed.result() == null ? "" : "  " + words(completed.result()))
                     + words(completed.receiver());
         }
+        if (payload instanceof Payload.HoldReport report) {
+            return "hold-report  for " + report.request() + " by " + report.leader() + "  running " + report.running();
+        }
         if (payload instanceof Payload.RetentionSet set) {
             return "key-retention  " + set.retention().millis() + " ms  "
                     + set.retention().bytes() + " bytes";

@@ -92,7 +92,7 @@ final class FeedRowsTest {
     void theStoredRowsAndOffsetsNeverChange() {
         feed.publish("k", VALUE, at(1), rulesOf(6));
         feed.projections()
-                .apply(Projections.Change.REPORT.of(ProjectionRecord.absent("p").ownedBy("i/n")), 2, 5, 3);
+                .apply(Projections.Change.REPORT.of(ProjectionRecord.absent("p").ownedBy("i/n")), 2, 5, 3, false);
         List<String> rows = new ArrayList<>();
         store.table()
                 .changesAfter(
@@ -197,7 +197,7 @@ final class FeedRowsTest {
     @Test
     void aProjectionFailsWhenItsEventsWaitAndNoNodeReports() {
         feed.projections()
-                .apply(Projections.Change.REPORT.of(ProjectionRecord.absent("p").ownedBy("i/n")), 1, 5, 3);
+                .apply(Projections.Change.REPORT.of(ProjectionRecord.absent("p").ownedBy("i/n")), 1, 5, 3, false);
         assertThat(feed.view("p", true, 70_000).projections().get(0).failure()).isEmpty();
 
         feed.publish("k", VALUE, at(2), rulesOf(6));
@@ -215,7 +215,8 @@ final class FeedRowsTest {
                                     ProjectionRecord.absent("p").ownedBy("i/" + node)),
                             1,
                             5,
-                            3);
+                            3,
+                            false);
         }
 
         assertThat(feed.view("", true, 0).projections())

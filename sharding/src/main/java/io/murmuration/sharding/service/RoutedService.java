@@ -8,6 +8,7 @@ import io.murmuration.Replica;
 import io.murmuration.Versioned;
 import io.murmuration.data.DataAccess;
 import io.murmuration.data.EntityQuery;
+import io.murmuration.data.HoldAccess;
 import io.murmuration.data.Purge;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
@@ -17,6 +18,7 @@ import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.internal.FeedAccess;
 import io.murmuration.machine.internal.FromCaller;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.sharding.ShardAdmin;
@@ -36,6 +38,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,7 +52,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /** A sharded service on one node. It sends each request to the {@link GroupSlot} of its key's shard. Thread-safe. */
-public final class RoutedService implements ShardedService, FeedAccess, DataAccess {
+public final class RoutedService implements ShardedService, HoldAccess, DataAccess {
     private final ShardedGroup<?> definition;
     private final Duration askTimeout;
     private final GroupHost groupHost;
@@ -410,6 +413,16 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
     public CompletionStage<Void> changeProjection(int shard, String change, Duration timeout) {
         return slots.get(shard)
                 .call(timeout, (client, left) -> ((FeedAccess) client).changeProjection(0, change, left));
+    }
+
+    @Override
+    public CompletionStage<Void> changeHold(int shard, boolean holds, Set<HeldWork> work, Duration timeout) {
+        return slots.get(shard).call(timeout, (client, left) -> ((HoldAccess) client).changeHold(0, holds, work, left));
+    }
+
+    @Override
+    public CompletionStage<HoldAccess.Reading> readHold(int shard, Duration timeout) {
+        return slots.get(shard).call(timeout, (client, left) -> ((HoldAccess) client).readHold(0, left));
     }
 
     @Override

@@ -13,17 +13,14 @@ final class HoldMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("held timers are never released", "timers", "a timer never fires")
-                        .patch("core/apply/leader/ResumeSchedule.java", "isReleasing() ? released() :", "")
+                        .patch("core/apply/leader/ResumeSchedule.java", "!holds && hasHeld() ? released() :", "")
                         .caughtByUnitTest("io.murmuration.testkit.sim.scenario.RollingReleaseOfHoldTest"
                                 + "#workRunsOnceAndOnlyUnderALeaderWithoutTheHold"),
                 Mutant.of("ticks do not wait for released timers", "timers", "timers fire out of order")
-                        .patch(TASKS, "!resumes.isReleasing()", "true")
+                        .patch(TASKS, "parks || resumes.hasHeld()", "parks")
                         .caughtByUnitTest(ENTITIES + "aLaterTimerFiresAfterSeveralWavesOfReleasedOnes"),
                 Mutant.of("a hold lets parked timers resume", "timers", "a held timer fires")
-                        .patch(
-                                TASKS,
-                                "int first = unsent.size(); unsent.addAll(resumes.step());",
-                                "unsent.addAll(resumes.step()); int first = unsent.size();")
+                        .patch("core/apply/leader/TimerHold.java", "|| payload instanceof Payload.Resume ?", "?")
                         .caughtByUnitTest(RULES + "parkedAndRetriedTimersAreHeldToo"),
                 Mutant.of("a hold parks the framework's timers", "timers", "deleted rows stay, and a purge hangs")
                         .patch("core/apply/leader/TimerHold.java", "return ofFramework ?", "return false ?")

@@ -103,7 +103,7 @@ final class ManagedMutants {
                         .withJobs("CRASH")
                         .caughtBy("KEY_ONCE", "MANAGED_STATE"),
                 Mutant.of("a snapshot omits keys", "idempotency keys", "a retry is applied again after a restart")
-                        .patch(TABLES, "keys.copy())", "List.of())")
+                        .patch(TABLES, "keys.copy(),", "List.of(),")
                         .withJobs("CRASH")
                         .caughtBy("MANAGED_STATE"),
                 Mutant.of("any command gets a key's reply", "idempotency keys", "a new command is silently dropped")

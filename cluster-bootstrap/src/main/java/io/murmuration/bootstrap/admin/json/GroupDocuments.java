@@ -101,7 +101,8 @@ public interface GroupDocuments {
             long index,
             int total,
             @Nullable String next,
-            List<T> items) {}
+            List<T> items,
+            @Nullable String hold) {}
 
     record TimerItem(
             String id,

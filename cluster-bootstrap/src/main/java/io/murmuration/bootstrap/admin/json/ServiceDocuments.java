@@ -77,11 +77,26 @@ public interface ServiceDocuments {
             boolean unbroken,
             @Nullable String why) {}
 
-    record StoreList(String node, List<Store> stores) {
+    /** {@code hold} is the node's setting. */
+    record StoreList(
+            String node, List<Store> stores, @Nullable List<String> hold) {
         public record Store(String name, boolean entities) {}
     }
 
     record Purged(String name, List<String> nodes, Map<String, String> holders) {}
+
+    /** {@code settings} has what the setting of a shard's leader holds, by node. */
+    record HoldChanged(String name, boolean complete, List<HeldShard> shards, Map<String, List<String>> settings) {}
+
+    /**
+     * Unless something is {@code running} or has failed, the results of all held attempts are logged by {@code index}.
+     */
+    record HeldShard(
+            int shard,
+            long index,
+            List<String> held,
+            List<String> running,
+            @Nullable String error) {}
 
     record FeedList(String node, List<Feed> feeds) {
         public record Feed(String name, List<FeedShard> shards) {}

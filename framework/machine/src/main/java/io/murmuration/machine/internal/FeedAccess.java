@@ -27,7 +27,7 @@ public interface FeedAccess extends ClientDetails {
         return false;
     }
 
-    /** Whether this node must not run projections. */
+    /** Whether this node's setting holds projections. */
     boolean holdsProjections();
 
     /** Decodes the events, and the state if this client has its {@link #options}. */
@@ -46,6 +46,9 @@ public interface FeedAccess extends ClientDetails {
 
     /** Logs a change to the record of a projection. */
     CompletionStage<Void> changeProjection(int shard, String change, Duration timeout);
+
+    /** The monotonic clock. */
+    long nanos();
 
     /** Runs a task on the callers' threads after a delay. */
     void later(long delayNanos, Runnable task);

@@ -10,17 +10,26 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The kinds of an application's work that a node does not start while {@value #KEY} names them. */
+/** The kinds of an application's work that do not start while their group's stored hold or {@value #KEY} names them. */
 public enum HeldWork {
     /** The timers that folds have scheduled. */
-    TIMERS,
+    TIMERS(1),
     /** The effects that have a handler. */
-    EFFECTS,
+    EFFECTS(2),
     /** All projections. */
-    PROJECTIONS;
+    PROJECTIONS(4);
 
     /** The setting. */
     public static final String KEY = "murmuration.hold";
+
+    /** Every kind. */
+    public static final Set<HeldWork> ALL = Set.of(values());
+
+    private final int bit;
+
+    HeldWork(int bit) {
+        this.bit = bit;
+    }
 
     /** Marks the state of a group that belongs to the framework, so that nothing of it is held. */
     public interface Exempt {}
@@ -48,6 +57,21 @@ public enum HeldWork {
         return Collections.unmodifiableSet(held);
     }
 
+    /** Returns the stored form of some kinds. */
+    public static int bits(Set<HeldWork> kinds) {
+        return kinds.stream().mapToInt(kind -> kind.bit).sum();
+    }
+
+    /** Reverses {@link #bits}. */
+    public static Set<HeldWork> ofBits(int bits) {
+        return Stream.of(values()).filter(kind -> (bits & kind.bit) != 0).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns the kinds that are in either set. */
+    public static Set<HeldWork> union(Set<HeldWork> one, Set<HeldWork> other) {
+        return ofBits(bits(one) | bits(other));
+    }
+
     private static boolean areNumbers(Collection<?> keys) {
         return keys.stream().allMatch(key -> key.toString().matches("[0-9]+"));
     }
@@ -64,7 +88,8 @@ public enum HeldWork {
         return kinds.stream().sorted().map(HeldWork::word).collect(Collectors.joining(", "));
     }
 
-    private String word() {
+    /** Its name in the setting and in commands. */
+    public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 }

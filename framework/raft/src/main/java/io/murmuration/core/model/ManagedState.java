@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param effects the undelivered effects; those of one key are adjacent and in order
  * @param keys the retained idempotency keys, oldest first
  * @param rows not null if all three are rows of the state's table, so that the lists are empty
+ * @param held the kinds of work that an operator has held, as bits
  */
 public record ManagedState(
         int version,
@@ -23,7 +24,8 @@ public record ManagedState(
         List<Effect> effects,
         Retention retention,
         List<Key> keys,
-        @Nullable RowCounters rows) {
+        @Nullable RowCounters rows,
+        int held) {
     private static final int NAME_LENGTH_MAX = 256;
     /** What a name begins with if it is a hash. */
     public static final String HASHED = "sha256:";
@@ -38,9 +40,25 @@ public record ManagedState(
         keys = List.copyOf(keys);
     }
 
+    /** Creates a state without a hold. */
+    public ManagedState(
+            int version,
+            List<Timer> timers,
+            List<Effect> effects,
+            Retention retention,
+            List<Key> keys,
+            @Nullable RowCounters rows) {
+        this(version, timers, effects, retention, keys, rows, 0);
+    }
+
     /** Creates a state without rows. */
     public ManagedState(int version, List<Timer> timers, List<Effect> effects, Retention retention, List<Key> keys) {
         this(version, timers, effects, retention, keys, null);
+    }
+
+    /** {@return a copy that also holds these kinds of work} */
+    public ManagedState holding(int work) {
+        return new ManagedState(version, timers, effects, retention, keys, rows, held | work);
     }
 
     /** {@return whether this equals {@link #EMPTY}} */

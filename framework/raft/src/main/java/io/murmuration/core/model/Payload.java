@@ -3,6 +3,7 @@ package io.murmuration.core.model;
 import io.murmuration.core.model.request.Source;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -184,6 +185,22 @@ public sealed interface Payload {
 
     /** Changes the retention of idempotency keys. */
     record RetentionSet(ManagedState.Retention retention) implements Payload {}
+
+    /**
+     * The leader's answer to an operator's hold or release. It follows every entry with which that leader fires a held
+     * timer.
+     *
+     * @param request the index of the command that it answers
+     * @param setting the kinds of work that the leader's own setting holds, as bits
+     * @param running some of the held effects whose attempt has not ended, or whose result is not applied; empty if
+     *     there is none
+     */
+    record HoldReport(long request, String leader, int setting, List<UUID> running) implements Payload {
+        /** Copies the list. */
+        public HoldReport {
+            running = List.copyOf(running);
+        }
+    }
 
     /**
      * The leader's decision, after a dry run, that a command is not folded. It is logged in the command's place, so no

@@ -21,6 +21,7 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.internal.ApplicationErrors;
+import io.murmuration.machine.internal.HeldWork;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -104,7 +105,8 @@ final class FeedDriver implements FeedReader {
         boolean activated = core.members().featureLevel() >= FeatureLevel.CHECKED_REPLAY
                 && core.appliedState().upgradedVersion()
                         >= core.blueprint().machine().options().version();
-        return feed.view(projection, activated, core.time().elapsedMillis());
+        FeedView view = feed.view(projection, activated, core.time().elapsedMillis());
+        return core.appliedState().managed().hold.kinds().contains(HeldWork.PROJECTIONS) ? view.held(projection) : view;
     }
 
     private Piece read(FeedQuery.ReadState asked) {

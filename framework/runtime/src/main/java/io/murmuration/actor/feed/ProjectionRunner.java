@@ -48,6 +48,9 @@ public final class ProjectionRunner<E> {
 
     private static final int BACKOFF_DOUBLINGS = 3;
 
+    /** A write starts only this long after a read has named its owner, so one that is cut off cannot outlast a hold. */
+    private static final int LEASE_TICKS = 8;
+
     private final ProjectionSpec<E> spec;
     private final FeedAccess access;
     private final int shard;
@@ -66,6 +69,14 @@ public final class ProjectionRunner<E> {
     /** The record, while it is unchanged and has no work. */
     private @Nullable ProjectionRecord idle;
 
+    /** Whether the record names this instance, as far as it knows. A hold hides that. */
+    private boolean claimed;
+
+    /** The worker that a hold has stopped. */
+    private @Nullable ProjectionWorker<E> halted;
+
+    private long polledAt;
+    private long leaseUntil;
     private boolean reportedFailure;
     private boolean polling;
     private boolean closed;
@@ -104,7 +115,7 @@ public final class ProjectionRunner<E> {
         }
         return worker == null
                 ? unchangedTicks % IDLE_TAKEOVER_TICKS == 0 && access.leads(shard)
-                : worker.paused || !worker.report(known).equals(known);
+                : worker.paused || worker.awaitsLease() || !worker.report(known).equals(known);
     }
 
     /** Looks for work without a linearizable read, so that the shard can become quiescent. */
@@ -127,6 +138,7 @@ public final class ProjectionRunner<E> {
         if (!polling && !closed) {
             idle = null;
             polling = true;
+            polledAt = access.nanos();
             read().thenCompose(this::decide)
                     .whenComplete((again, failure) -> polled(failure == null && again, failure));
         }
@@ -172,7 +184,13 @@ public final class ProjectionRunner<E> {
 
         revision = known.revision();
         idle = unchangedTicks >= HEARTBEAT_TICKS && !free && !known.isBehind(view.end()) ? known : null;
-        if (owns(known)) {
+        if (known.isHeld()) {
+            return hold(known);
+        }
+        halted = null;
+        claimed = owns(known);
+        if (claimed) {
+            leaseUntil = polledAt + LEASE_TICKS * spec.tickNanos();
             return lacksBeginning(known) ? claim(known, view) : run(known, view);
         }
         stopWorker();
@@ -184,8 +202,32 @@ public final class ProjectionRunner<E> {
         return claims && workerEnded.isDone() ? claim(known, view) : CompletableFuture.completedFuture(false);
     }
 
+    /** Gives the shard up once the target is closed, and reports until then, so that an operator can wait for that. */
+    private CompletionStage<Boolean> hold(ProjectionRecord known) {
+        if (worker != null) {
+            spec.log().info("[{}] stops (its group holds projections)", spec.label(shard));
+            halted = worker;
+            stopWorker();
+            var unused = workerEnded.thenRun(this::poll);
+        }
+        claimed = owns(known);
+        if (!claimed) {
+            return CompletableFuture.completedFuture(false);
+        }
+        idle = null;
+        ProjectionRecord last = halted == null ? known : halted.report(known);
+        return report(last.ownedBy(workerEnded.isDone() ? "" : owner)).thenApply(done -> false);
+    }
+
     private boolean owns(ProjectionRecord known) {
-        return known.instance().equals(spec.instance());
+        return known.isHeld()
+                ? claimed && known.node().equals(access.node())
+                : known.instance().equals(spec.instance());
+    }
+
+    /** Whether its worker may start a write. */
+    synchronized boolean hasLease() {
+        return leaseUntil - access.nanos() > 0;
     }
 
     /** Whether it is about to begin at an end of the feed, which would move on while the target is down. */
@@ -198,6 +240,7 @@ public final class ProjectionRunner<E> {
     }
 
     private CompletionStage<Boolean> claim(ProjectionRecord known, FeedView view) {
+        claimed = true;
         ProjectionRecord own = (known.revision() == 0 ? known.with(known.notes()) : known).ownedBy(owner);
         if (!lacksBeginning(known)) {
             return report(own).thenApply(done -> true);

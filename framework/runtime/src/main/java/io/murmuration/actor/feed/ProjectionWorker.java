@@ -92,6 +92,9 @@ final class ProjectionWorker<E> {
     /** Whether the group must first learn that the target was empty, or the next owner would distrust its offset. */
     boolean awaitsRecord;
 
+    /** The write that waits until the runner has read the record again. */
+    private @Nullable Runnable unleased;
+
     int failures;
     boolean paused = true;
 
@@ -138,7 +141,16 @@ final class ProjectionWorker<E> {
         return reachesTarget && pending.hasWhole() && (loaded > 0 || (notes.refused() && count < dropped));
     }
 
+    boolean awaitsLease() {
+        return unleased != null;
+    }
+
     void recorded(ProjectionRecord known) {
+        Runnable write = unleased;
+        unleased = null;
+        if (write != null) {
+            step(write);
+        }
         if (awaitsRecord && known.notes().standing() == Standing.STARTING) {
             awaitsRecord = false;
             step(this::proceed);
@@ -390,11 +402,22 @@ final class ProjectionWorker<E> {
         attemptedItems = items.size();
         call(
                 () -> {
-                    target.write(from, to.text(), first, items);
-                    return to;
+                    // It may have waited long for a thread.
+                    boolean leased = runner.hasLease();
+                    if (leased) {
+                        target.write(from, to.text(), first, items);
+                    }
+                    return leased;
                 },
                 thrown -> problemWith(items, first, thrown),
-                this::written);
+                wrote -> {
+                    if (wrote) {
+                        written(to);
+                    } else {
+                        unleased = () -> write(items, to);
+                        runner.poll();
+                    }
+                });
     }
 
     private String problemWith(List<Feed.Item<E>> items, boolean first, Throwable thrown) {

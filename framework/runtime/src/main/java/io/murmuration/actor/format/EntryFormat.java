@@ -32,6 +32,7 @@ final class EntryFormat {
     private static final int SCHEMA_CHANGED = 12;
     private static final int EVALUATED = 13;
     private static final int COMPLETED_WITH_RECEIVER = 14;
+    private static final int HOLD_REPORT = 15;
 
     private EntryFormat() {}
 
@@ -117,6 +118,16 @@ final class EntryFormat {
         return false;
     }
 
+    /** Whether an entry has the kind of {@link FeatureLevel#BOUNDED_REPLIES}. */
+    static boolean hasHoldReport(List<Entry> entries) {
+        for (int at = 0; at < entries.size(); at++) {
+            if (entries.get(at).payload() instanceof Payload.HoldReport) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static boolean follows(Entry before, Entry entry) {
         return before.payload().unevaluated() instanceof Payload.Proposed last
                 && entry.payload().unevaluated() instanceof Payload.Proposed next
@@ -194,6 +205,12 @@ final class EntryFormat {
         } else if (payload instanceof Payload.RetentionSet set) {
             out.octet(RETENTION_SET);
             ManagedStateFormat.write(out, set.retention());
+        } else if (payload instanceof Payload.HoldReport report) {
+            out.octet(HOLD_REPORT);
+            out.number(report.request());
+            out.text(report.leader());
+            out.octet(report.setting());
+            out.list(report.running(), BinaryOutput::uuid);
         } else if (payload instanceof Payload.Aborted aborted) {
             out.octet(ABORTED);
             write(out, aborted.original());
@@ -230,6 +247,7 @@ final class EntryFormat {
                         kind == EFFECT_COMPLETED ? null : new Source.Dependency(in.uuid(), in.number()));
             case SCHEMA_CHANGED -> new Payload.SchemaChanged(in.text());
             case RETENTION_SET -> new Payload.RetentionSet(ManagedStateFormat.retention(in));
+            case HOLD_REPORT -> new Payload.HoldReport(in.number(), in.text(), in.octet(), in.list(BinaryInput::uuid));
             default -> throw new MalformedException("Payload kind " + kind + " is unknown.");
         };
     }

@@ -48,7 +48,8 @@ final class LogFormats {
                         .withNextVersionIf(message -> message.nonce() != Epoch.NO_NONCE)
                         .withNextVersionIf(message -> EntryFormat.hasManagedKind(message.entries()))
                         .withNextVersionIf(message -> EntryFormat.hasHeldTimer(message.entries()))
-                        .withNextVersionIf(message -> EntryFormat.hasKeptWorkKind(message.entries())),
+                        .withNextVersionIf(message -> EntryFormat.hasKeptWorkKind(message.entries()))
+                        .withNextVersionIf(message -> EntryFormat.hasHoldReport(message.entries())),
                 Format.first("ep", LogRpc.EntryPiece.class, LogFormats::write, LogFormats::entryPiece),
                 Format.first("eh", LogRpc.PiecesHeld.class, LogFormats::write, LogFormats::piecesHeld),
                 Format.first(

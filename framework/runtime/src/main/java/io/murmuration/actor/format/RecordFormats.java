@@ -41,7 +41,8 @@ final class RecordFormats {
                         .withNextVersionIf(appended -> EntryFormat.hasFeatureLevel(appended.entries()))
                         .withNextVersionIf(appended -> EntryFormat.hasManagedKind(appended.entries()))
                         .withNextVersionIf(appended -> EntryFormat.hasHeldTimer(appended.entries()))
-                        .withNextVersionIf(appended -> EntryFormat.hasKeptWorkKind(appended.entries())),
+                        .withNextVersionIf(appended -> EntryFormat.hasKeptWorkKind(appended.entries()))
+                        .withNextVersionIf(appended -> EntryFormat.hasHoldReport(appended.entries())),
                 new Format<>(
                                 "d",
                                 3,

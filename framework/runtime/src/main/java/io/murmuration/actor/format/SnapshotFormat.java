@@ -9,6 +9,7 @@ import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.core.model.table.TableEnvelope;
+import io.murmuration.machine.internal.HeldWork;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,9 @@ public final class SnapshotFormat {
 
     /** Like version 7, and followed by the counters of rows. It is the head of a snapshot of version 8. */
     static final int WITH_ROWS = 9;
+
+    /** Written while work is held: its kinds as bits, and then a snapshot of version 6, 7 or 9. */
+    static final int WITH_HOLD = 10;
 
     /** Like version 3, but without the leader's clock, which is taken to equal the snapshot's time. */
     private static final int WITHOUT_CLOCK = 2;
@@ -99,7 +103,8 @@ public final class SnapshotFormat {
     }
 
     private static Snapshot read(BinaryInput in) {
-        int version = version(in);
+        int held = held(version(in), in);
+        int version = in.version();
         if (version == SUCCESSOR) {
             throw new MalformedException("The snapshot is the start of a restored or recovered group.");
         }
@@ -119,9 +124,23 @@ public final class SnapshotFormat {
                 ModelFormat.encodedState(in),
                 version >= WITH_MANAGED_STATE
                         ? ManagedStateFormat.read(in, version >= WITH_PENDING_WORK, version == WITH_ROWS)
+                                .holding(held)
                         : ManagedState.EMPTY);
         in.end();
         return snapshot;
+    }
+
+    /** Reads any hold, and the version of what follows it. */
+    private static int held(int version, BinaryInput in) {
+        if (version != WITH_HOLD) {
+            return 0;
+        }
+        int held = in.octet();
+        int inner = version(in);
+        if (inner < WITH_MANAGED_STATE || inner == WITH_HOLD || HeldWork.bits(HeldWork.ofBits(held)) != held) {
+            throw new MalformedException("The snapshot has the hold " + held + " before version " + inner + ".");
+        }
+        return held;
     }
 
     /** The group, last entry and configuration with which a stored snapshot begins. */
@@ -133,6 +152,7 @@ public final class SnapshotFormat {
             RestorePoint start = wellFormed(ModelFormat::restorePoint, in);
             return new Head(start.groupId(new UUID(0, 0)), start.last(), start.members(Members.NONE));
         }
+        var unused = held(in.version(), in);
         return wellFormed(SnapshotFormat::headAfterVersion, in);
     }
 
@@ -144,11 +164,10 @@ public final class SnapshotFormat {
                             + " A group cannot change from one to the other."
                             + " If it has a feed instead, keep .publishing(...).");
         }
-        if (version < WITHOUT_CLOCK || version > WITH_ROWS) {
+        if (version < WITHOUT_CLOCK || version > WITH_HOLD) {
             throw MalformedException.unsupported("The snapshot has version " + version + ", which this build does not"
                     + " support; its newest is version "
-                    + WITH_ROWS
-                    + ". Another version of Murmuration wrote it; run the same version on all nodes.");
+                    + WITH_HOLD + ". Another version of Murmuration wrote it; run the same version on all nodes.");
         }
         return version;
     }
@@ -168,6 +187,10 @@ public final class SnapshotFormat {
         int plain = hasLevel ? WITH_LEVEL : VERSION;
         boolean extended = ManagedStateFormat.isExtended(snapshot.managed());
         int inHeap = extended ? WITH_PENDING_WORK : managed ? WITH_MANAGED_STATE : plain;
+        if (snapshot.managed().held() != 0) {
+            out.octet(WITH_HOLD);
+            out.octet(snapshot.managed().held());
+        }
         out.octet(snapshot.managed().rows() == null ? inHeap : WITH_ROWS);
         out.uuid(snapshot.group());
         ModelFormat.write(out, snapshot.last());

@@ -10,17 +10,19 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.data.DataAccess;
 import io.murmuration.data.EntityQuery;
+import io.murmuration.data.HoldAccess;
 import io.murmuration.data.Purge;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.CombinedKeys;
-import io.murmuration.machine.internal.FeedAccess;
 import io.murmuration.machine.internal.FromCaller;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.spi.CallObserver;
 import java.time.Duration;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,7 +34,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link GroupClient} on top of a {@link Gateway}. Thread-safe. */
-public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
+public sealed class GatewayClient implements GroupClient, HoldAccess, DataAccess
         permits GatewayRemoteClient, GatewayReplica {
     final String group;
     final RequestSubmitter submitter;
@@ -260,6 +262,21 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
     @Override
     public CompletionStage<Void> changeProjection(int shard, String change, Duration timeout) {
         return submitter.submit(new SystemCommand(SystemCommand.Kind.PROJECTION, change), timeout);
+    }
+
+    @Override
+    public CompletionStage<Void> changeHold(int shard, boolean holds, Set<HeldWork> work, Duration timeout) {
+        SystemCommand.Kind kind = holds ? SystemCommand.Kind.HOLD : SystemCommand.Kind.RELEASE;
+        return submitter.submit(new SystemCommand(kind, HeldWork.words(work)), timeout);
+    }
+
+    @Override
+    public CompletionStage<HoldAccess.Reading> readHold(int shard, Duration timeout) {
+        return submitter
+                .<IndexedReply>call(
+                        timeout,
+                        call -> submitter.requestFor(new HoldLookup(), this instanceof GatewayReplica<?>, call))
+                .thenApply(answer -> HoldLookup.statusOf(answer, settings.electionTimeout()));
     }
 
     @Override

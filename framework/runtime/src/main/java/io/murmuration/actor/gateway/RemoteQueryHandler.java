@@ -179,6 +179,9 @@ final class RemoteQueryHandler {
         if (keyed != null) {
             return new KeyLookup(keyed);
         }
+        if (HoldLookup.isOne(query)) {
+            return new HoldLookup();
+        }
         if (EntityQuery.isOne(query)) {
             return new EntityLookup(EntityQuery.of(query), codec, replyBytesMax);
         }

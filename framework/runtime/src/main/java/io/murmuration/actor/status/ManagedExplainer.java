@@ -15,6 +15,7 @@ import io.murmuration.machine.internal.HeldWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         return findings;
     }
 
-    /** Says what this node holds, or returns null. */
+    /** Says what this group or this node holds, or returns null. */
     static @Nullable Finding ofHold(ManagedView view) {
         if (view.held().isEmpty()) {
             return null;
@@ -71,15 +72,32 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                 null,
                 String.format(
                         Locale.ROOT,
-                        "This node holds %s (%,d timers and %,d effects are pending). A node without that setting does"
-                                + " not. Review the work with %s, %s and \"murmuration projections\"."
-                                + " To release a kind, remove it from %s and restart the nodes.",
+                        "This %s holds %s (%,d timers and %,d effects are pending). Review the work with %s, %s"
+                                + " and \"murmuration projections\". %s",
+                        view.stored().isEmpty() ? "node" : "group",
                         HeldWork.words(view.held()),
                         view.timers(),
                         view.effects(),
                         Remedy.command("timers"),
                         Remedy.command("effects"),
-                        HeldWork.KEY));
+                        howToRelease(view, HeldWork.ALL)));
+    }
+
+    private static String howToRelease(ManagedView view, Set<HeldWork> kinds) {
+        Set<HeldWork> stored = view.stored().stream().filter(kinds::contains).collect(Collectors.toSet());
+        Set<HeldWork> setting = view.setting().stream().filter(kinds::contains).collect(Collectors.toSet());
+        List<String> sentences = new ArrayList<>();
+        if (!stored.isEmpty()) {
+            sentences.add("To end the hold, run "
+                    + Remedy.release(HeldWork.words(stored).replace(",", ""))
+                    + ", or for all shards of a service name that instead.");
+        }
+        if (!setting.isEmpty()) {
+            sentences.add("The setting of this node has " + HeldWork.words(setting)
+                    + ", which a node without it does not hold. To release a kind, remove it from " + HeldWork.KEY
+                    + " and restart the nodes.");
+        }
+        return String.join(" ", sentences);
     }
 
     List<Finding> findings() {
@@ -224,7 +242,8 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
 
     private String remedyOfFull() {
         if (holds(HeldWork.EFFECTS)) {
-            return "Effects are held, so discard some, or remove them from " + HeldWork.KEY + " and restart the nodes.";
+            return "Effects are held, so discard some, or release them. "
+                    + howToRelease(view, Set.of(HeldWork.EFFECTS));
         }
         return log.leading() == null
                 ? askLeader()

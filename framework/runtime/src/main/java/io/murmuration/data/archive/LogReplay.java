@@ -20,6 +20,7 @@ import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableWriter;
 import io.murmuration.data.BackupRows;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.spi.EntityState;
 import java.io.Closeable;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -150,6 +152,17 @@ public final class LogReplay implements Closeable {
      * @param last not below the last applied entry. A restore advances the index from there
      */
     public void writeSnapshot(EntryId last, OutputStream out) throws IOException {
+        writeSnapshot(last, Set.of(), out);
+    }
+
+    /**
+     * The same for a backup that also holds these kinds of work. The state's level must store a hold, unless there are
+     * none.
+     */
+    public void writeSnapshot(EntryId last, Set<HeldWork> hold, OutputStream out) throws IOException {
+        if (!hold.isEmpty() && !state.rules().storesHold()) {
+            throw new IllegalArgumentException("Feature level " + state.rules().level() + " cannot store a hold.");
+        }
         RowTable table = Objects.requireNonNull(state.table());
         Snapshot head = new Image<>(
                         last,
@@ -159,7 +172,7 @@ public final class LogReplay implements Closeable {
                         0,
                         Sessions.Table.EMPTY,
                         EntityState.withoutTable(Objects.requireNonNull(state.state())),
-                        state.managed().copy())
+                        state.managed().copy().holding(HeldWork.bits(hold)))
                 .encoded(blueprint.id(), blueprint.codec(), Long.MAX_VALUE);
         TableEnvelope envelope =
                 new TableEnvelope(table.size(), table.rowBytes(), "", SnapshotFormat.toBlocks(head, Long.MAX_VALUE));

@@ -12,7 +12,9 @@ import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedQuery;
 import io.murmuration.core.apply.feed.FeedQuery.Presence;
+import io.murmuration.core.apply.feed.ProjectionRecord;
 import io.murmuration.core.apply.feed.Projections;
+import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Entities;
@@ -145,6 +147,61 @@ final class ProjectionRulesTest {
             target = new Letters();
             script.run();
         }
+    }
+
+    @Test
+    void aHeldProjectionGivesUpItsShardAndNeitherWritesNorResetsUntilItsRelease() {
+        begin(START, "ab");
+        shard.start("client", start, resets, target);
+        shard.held = true;
+        shard.run(2);
+        assertThat(shard.record().node()).isEmpty();
+        int commits = target.commits.size();
+
+        publish("cd");
+        rebuild();
+
+        assertThat(target.commits).hasSize(commits);
+        assertThat(shard.record().node()).isEmpty();
+        assertThat(shard.logged).noneMatch(line -> line.getLevel() == Level.WARN);
+        shard.held = false;
+        shard.run(TICKS);
+        assertCurrent("abcd");
+    }
+
+    @Test
+    void aProjectionThatHasNeverRunDoesNotStartDuringAHold() {
+        shard.held = true;
+        begin(START, "ab");
+        assertThat(target.commits).isEmpty();
+        assertThat(shard.logged).isEmpty();
+
+        shard.held = false;
+        shard.run(TICKS);
+        assertCurrent("ab");
+    }
+
+    @Test
+    void aClaimThatIsLoggedAfterTheHoldIsDeclined() {
+        String claim = Projections.Change.REPORT.of(ProjectionRecord.absent("p").ownedBy("late/n2"));
+
+        assertThat(shard.feed.projections().apply(claim, 1, 0, 0, true)).isInstanceOf(ClientRpc.Reply.Declined.class);
+    }
+
+    @Test
+    void anOwnerThatHasNotReadItsRecordLatelyStartsNoWrite() {
+        begin(START, "ab");
+        shard.recordIsUnreachable = true;
+        shard.held = true;
+        shard.run(12);
+
+        publish("cd");
+
+        assertThat(target.letters).isEqualTo("ab");
+        shard.recordIsUnreachable = false;
+        shard.held = false;
+        shard.run(TICKS);
+        assertCurrent("abcd");
     }
 
     @Test

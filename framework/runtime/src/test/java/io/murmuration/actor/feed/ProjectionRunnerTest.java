@@ -36,6 +36,7 @@ final class ProjectionRunnerTest {
                     case "node" -> "n1";
                     case "leads" -> leads;
                     case "isStopped" -> false;
+                    case "nanos" -> 0L;
                     case "readFeed" -> CompletableFuture.completedFuture(idle);
                     case "changeProjection" -> {
                         changes.add(given[1]);

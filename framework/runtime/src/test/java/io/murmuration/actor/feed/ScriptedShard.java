@@ -12,6 +12,7 @@ import io.murmuration.core.apply.feed.FeedOrigin;
 import io.murmuration.core.apply.feed.FeedQuery;
 import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.feed.FeedTable;
+import io.murmuration.core.apply.feed.FeedView;
 import io.murmuration.core.apply.feed.ProjectionRecord;
 import io.murmuration.core.apply.feed.StateScan;
 import io.murmuration.core.model.Blocks;
@@ -71,6 +72,12 @@ final class ScriptedShard {
     int number;
     ScriptedShard firstShard = this;
     int linearizableReads;
+    boolean held;
+
+    /** Whether the record cannot be read. */
+    boolean recordIsUnreachable;
+
+    private long ticks;
 
     private final UUID id = UUID.randomUUID();
     private final EntityStore store = new EntityStore(RowTable.empty(CODEC));
@@ -176,8 +183,9 @@ final class ScriptedShard {
         waits.clear();
     }
 
-    void run(int ticks) {
-        for (int tick = 0; tick < ticks; tick++) {
+    void run(int count) {
+        for (int tick = 0; tick < count; tick++) {
+            ticks++;
             tasks.addAll(waits);
             waits.clear();
             List.copyOf(runners).forEach(ProjectionRunner::tick);
@@ -205,6 +213,7 @@ final class ScriptedShard {
             case "leads" -> node.equals("n1");
             case "isRemote" -> node.equals("client");
             case "isStopped" -> false;
+            case "nanos" -> ticks;
             case "readFeed" -> {
                 linearizableReads++;
                 yield soon(() -> (given[0].equals(0) ? firstShard : this).answer(given[1]));
@@ -235,7 +244,7 @@ final class ScriptedShard {
     }
 
     private Object change(String text) {
-        if (feed.projections().apply(text, ++index, millis, millis) instanceof Reply.Declined declined) {
+        if (feed.projections().apply(text, ++index, millis, millis, held) instanceof Reply.Declined declined) {
             throw new NotAppliedException.Rejected(declined.reason(), index, null);
         }
         return null;
@@ -250,7 +259,11 @@ final class ScriptedShard {
             return scans.computeIfAbsent(asked.scan(), scan -> StateScan.of(whole, feed.end(), scan))
                     .after(asked.token());
         }
-        return feed.view("p", true, millis);
+        if (recordIsUnreachable) {
+            throw new NotAppliedException.NoLeader("The group has no leader.");
+        }
+        FeedView view = feed.view("p", true, millis);
+        return held ? view.held("p") : view;
     }
 
     private static <T> T proxy(Class<T> type, BiFunction<String, Object[], Object> methods) {

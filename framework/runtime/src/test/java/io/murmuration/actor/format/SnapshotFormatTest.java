@@ -121,6 +121,19 @@ class SnapshotFormatTest {
                 .isEqualTo(snapshot.managed());
     }
 
+    @Test
+    void aHoldIsReadBackBeforeEveryFormOfManagedState() {
+        for (ManagedState managed :
+                List.of(ManagedState.EMPTY, held().managed(), withRows().managed())) {
+            Snapshot snapshot = with(WireSamples.THREE.withFeatureLevel(FeatureLevel.LATEST), managed.holding(5));
+            Blocks stored = SnapshotFormat.toBlocks(snapshot, MAX);
+
+            assertThat(stored.joined()).startsWith(10, 5);
+            assertThat(SnapshotFormat.fromBlocks(stored).managed()).isEqualTo(snapshot.managed());
+            assertThat(SnapshotFormat.head(new BinaryInput(stored)).members()).isEqualTo(snapshot.members());
+        }
+    }
+
     private static Snapshot withRows() {
         RowCounters counters = new RowCounters(
                 new RowCounters.OfTimers(
@@ -221,11 +234,11 @@ class SnapshotFormatTest {
     @Test
     void refusesAnotherVersion() {
         byte[] bytes = SnapshotFormat.toBlocks(FULL, MAX).joined();
-        bytes[0] = SnapshotFormat.WITH_ROWS + 1;
+        bytes[0] = SnapshotFormat.WITH_HOLD + 1;
 
         assertThatThrownBy(() -> SnapshotFormat.fromBlocks(Blocks.of(bytes)))
                 .isInstanceOf(MalformedException.class)
-                .hasMessageContaining("version " + (SnapshotFormat.WITH_ROWS + 1))
+                .hasMessageContaining("version " + (SnapshotFormat.WITH_HOLD + 1))
                 .hasMessageContaining("same version");
     }
 

@@ -85,7 +85,7 @@ public final class WireSamples {
     }
 
     /** One of each payload. */
-    static List<Entry> entries() {
+    private static List<Entry> withResults() {
         List<Entry> all = new ArrayList<>(withSchema());
         for (Payload payload : List.of(
                 new Payload.Evaluated(new Payload.Tick(), new byte[] {1}),
@@ -99,7 +99,7 @@ public final class WireSamples {
 
     private static void putResults(Map<String, Rpc> bodies, EntryId last) {
         Entry tick = new Entry(new EntryId(LARGE, 3), 5, new Payload.Tick());
-        bodies.put("AppendEntries of results", new LogRpc.AppendEntries(3, 9, last, entries(), 15));
+        bodies.put("AppendEntries of results", new LogRpc.AppendEntries(3, 9, last, withResults(), 15));
         bodies.put(
                 "EntryPiece", new LogRpc.EntryPiece(3, 9, last, tick.id(), 5, 300, 200, Blocks.of(new byte[] {1, 2})));
         bodies.put("AppendEntries with sources", new LogRpc.AppendEntries(3, 9, last, withSources(), 15));
@@ -118,6 +118,19 @@ public final class WireSamples {
     private static List<Entry> withSchema() {
         List<Entry> all = new ArrayList<>(heldTimers());
         all.add(new Entry(new EntryId(LARGE + all.size(), 3), 5, new Payload.SchemaChanged("BLOCK orders.status ß")));
+        return all;
+    }
+
+    /** One of each payload. */
+    static List<Entry> entries() {
+        List<Entry> all = new ArrayList<>(withResults());
+        for (Payload payload : List.of(
+                new Payload.Proposed(8, 1, 1, new SystemCommand(SystemCommand.Kind.HOLD, "timers, effects").encoded()),
+                new Payload.HoldReport(LARGE, "n1", 4, List.of(GATEWAY_ID)),
+                new Payload.Proposed(
+                        8, 2, 1, new SystemCommand(SystemCommand.Kind.RELEASE, "projections").encoded()))) {
+            all.add(new Entry(new EntryId(LARGE + all.size(), 3), 6, payload));
+        }
         return all;
     }
 
@@ -230,6 +243,7 @@ public final class WireSamples {
         bodies.put("AppendEntries of level 7", new LogRpc.AppendEntries(3, 9, last, heldResult(), 15));
         bodies.put("AppendEntries of a schema", new LogRpc.AppendEntries(3, 9, last, withSchema(), 15));
         putResults(bodies, last);
+        bodies.put("AppendEntries of a hold", new LogRpc.AppendEntries(3, 9, last, entries(), 15));
         bodies.put("Outcomes of level 3", new ClientRpc.Outcomes(GATEWAY_ID, 7, extendedOutcomes()));
         bodies.put("AppendEntries of one message", new LogRpc.AppendEntries(3, 9, last, together(), 15));
         bodies.put("AppendEntries as a probe", new LogRpc.AppendEntries(3, 1, EntryId.NONE, List.of(), 0));
@@ -421,7 +435,8 @@ public final class WireSamples {
         records.put("EntriesAppended with sources", new StoreRecord.EntriesAppended(withSources()));
         records.put("EntriesAppended of level 7", new StoreRecord.EntriesAppended(heldResult()));
         records.put("EntriesAppended of a schema", new StoreRecord.EntriesAppended(withSchema()));
-        records.put("EntriesAppended of results", new StoreRecord.EntriesAppended(entries()));
+        records.put("EntriesAppended of a hold", new StoreRecord.EntriesAppended(entries()));
+        records.put("EntriesAppended of results", new StoreRecord.EntriesAppended(withResults()));
         records.put(
                 "PrefixDropped",
                 new StoreRecord.PrefixDropped(

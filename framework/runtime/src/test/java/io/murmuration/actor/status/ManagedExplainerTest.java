@@ -40,6 +40,7 @@ final class ManagedExplainerTest {
     private ManagedView.Blocked blocked = ManagedView.Blocked.NONE;
     private ManagedView.KeyLimit keyLimit = ManagedView.KeyLimit.NONE;
     private Set<HeldWork> held = Set.of();
+    private Set<HeldWork> stored = Set.of();
 
     /** The Machine has two timers, and three effects of which the oldest was emitted an hour ago. */
     private Explanation explained() {
@@ -65,7 +66,8 @@ final class ManagedExplainerTest {
                 waits,
                 blocked,
                 keyLimit,
-                held);
+                held,
+                stored);
         LogView log = situation.replies().log();
         LogView changed = new LogView(
                 log.last(),
@@ -116,6 +118,12 @@ final class ManagedExplainerTest {
         blocked = new ManagedView.Blocked(2, 0, null, UnreadableValues.Counts.NONE, List.of(TimerHold.QUEUE), 0);
 
         assertThat(only(Kind.HELD)).contains("holds timers, effects", "remove it from murmuration.hold");
+
+        stored = held;
+        held = Set.of();
+        assertThat(only(Kind.HELD))
+                .contains("This group holds timers, effects", "murmuration release timers effects --confirm")
+                .doesNotContain("murmuration.hold");
         assertThat(explained().replicatesWell()).isTrue();
 
         full = "20 effects await delivery.";

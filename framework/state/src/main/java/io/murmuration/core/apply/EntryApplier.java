@@ -75,6 +75,9 @@ public final class EntryApplier {
         } else if (payload instanceof Payload.SchemaChanged changed) {
             SchemaEntries.apply(SchemaChange.parse(changed.change()), state, next);
             chain.add(next, Kind.NO_OP, 0);
+        } else if (payload instanceof Payload.HoldReport report) {
+            state.managed().hold.reported(report);
+            chain.add(next, Kind.NO_OP, 0);
         } else if (payload instanceof Payload.NoOp) {
             chain.add(next, Kind.NO_OP, 0);
         } else {

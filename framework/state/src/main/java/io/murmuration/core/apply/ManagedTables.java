@@ -20,6 +20,7 @@ import io.murmuration.machine.Action;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.machine.internal.Calls;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ public final class ManagedTables {
     public EffectBacklog effects;
     public IdempotencyKeys keys;
     public int version;
+    public final StoredHold hold;
 
     /**
      * No timer that is due after this elapsed time has been retried. It is not replicated, so after a snapshot is
@@ -80,6 +82,7 @@ public final class ManagedTables {
                 ? new HeapKeys(state.retention(), state.keys())
                 : new RowKeys(rows, state.retention(), counters.keys());
         version = state.version();
+        hold = new StoredHold(state.held());
     }
 
     public boolean isEmpty() {
@@ -97,12 +100,20 @@ public final class ManagedTables {
         }
         RowCounters counters = new RowCounters(
                 ((RowTimers) timers).counters(), ((RowEffects) effects).counters(), ((RowKeys) keys).counters());
-        return new ManagedState(version, List.of(), List.of(), keys.retention(), List.of(), counters);
+        return new ManagedState(
+                version, List.of(), List.of(), keys.retention(), List.of(), counters, HeldWork.bits(hold.kinds()));
     }
 
     /** Also reads any rows into the heap, which only tests can afford. */
     ManagedState listed() {
-        return new ManagedState(version, timers.copy(), effects.copy(), keys.retention(), keys.copy());
+        return new ManagedState(
+                version,
+                timers.copy(),
+                effects.copy(),
+                keys.retention(),
+                keys.copy(),
+                null,
+                HeldWork.bits(hold.kinds()));
     }
 
     /** Moves everything from the heap into rows, in an order that is the same on all replicas. */

@@ -76,6 +76,9 @@ final class StateHash {
             digest.number(items.size());
             items.forEach(item -> item(item, codec, cancelled));
         }
+        if (managed.held() != 0) {
+            digest.number(managed.held());
+        }
         RowCounters rows = managed.rows();
         if (rows != null) {
             rows.timers().lists().forEach(list -> digest.number(list.id()).number(list.count()));

@@ -5,6 +5,7 @@ import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.Refusals;
 import java.util.Objects;
@@ -20,6 +21,8 @@ final class SystemCommands {
             case PROJECTION -> projection(intervention.target(), state, next);
             case PURGE -> state.expiry().purge(now);
             case REBUILD_INDEX -> SchemaEntries.rebuild(intervention.target(), state, next);
+            case HOLD -> tables.hold.change(true, intervention.target(), next.index());
+            case RELEASE -> tables.hold.change(false, intervention.target(), next.index());
             case RETRY_TIMER -> timer(intervention.target(), false, state, now);
             case DISCARD_TIMER -> timer(intervention.target(), true, state, now);
             case RETRY_TIMERS -> retryAll(tables, now);
@@ -45,7 +48,8 @@ final class SystemCommands {
                                 change,
                                 next.index(),
                                 next.time().millis(),
-                                next.time().elapsedMillis());
+                                next.time().elapsedMillis(),
+                                state.managed().hold.kinds().contains(HeldWork.PROJECTIONS));
     }
 
     private static Reply timer(String name, boolean discard, AppliedState<?> state, LogTime now) {

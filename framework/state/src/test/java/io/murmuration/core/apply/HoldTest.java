@@ -13,15 +13,16 @@ import io.murmuration.machine.internal.HeldWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A leader whose node holds timers or effects. One effect key can hold two effects. */
+/** A leader whose node or group holds timers or effects. One effect key can hold two effects. */
 final class HoldTest {
     private final Scripted group = new Scripted(
                     builder -> builder.limitingEffects(20, 1 << 20).rejectingOnException())
-            .atLevel(FeatureLevel.LOGGED_RESULTS);
+            .atLevel(FeatureLevel.BOUNDED_REPLIES);
     private final ScriptedLeader leader = new ScriptedLeader(group);
 
     private void electHolding(HeldWork... work) {
@@ -51,6 +52,109 @@ final class HoldTest {
         assertThat(group.log.size() - before).isEqualTo(1 + 600_000 / TickSchedule.IDLE_MILLIS);
         assertThat(group.machine.time().elapsedMillis()).isGreaterThan(600_000);
         assertThat(leader.view().overdueMillis()).isZero();
+    }
+
+    private List<UUID> reportedRunning() {
+        return group.machine.appliedState().managed().hold.report().running();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStoredHoldBindsLaterLeadersUntilEachKindIsReleased(boolean skipsDryRuns) {
+        leader.skipsDryRuns = skipsDryRuns;
+        leader.intervene(Kind.HOLD, "timers, effects");
+        group.script.put("a", List.of(mail("k", "of a")));
+        leader.submit(group.proposed("set", timer("b", 20, "b"), timer("a", 10, "a"), mail("j", "first")));
+        leader.after(60_000);
+        leader.elect();
+        leader.after(60_000);
+        assertThat(group.machine.state()).containsExactly("set");
+
+        leader.intervene(Kind.RELEASE, "timers");
+        assertThat(group.machine.state()).containsExactly("set", "a", "b");
+        assertThat(leader.view().delivering().attempts()).isZero();
+
+        leader.intervene(Kind.RELEASE, "effects");
+        assertThat(deliverAll()).containsExactlyInAnyOrder("first", "of a");
+    }
+
+    @Test
+    void aHoldLetsRunningAttemptsEndAndReportsThemUntilThen() {
+        leader.submit(group.proposed("set", mail("a", "waits to be retried")));
+        leader.fail();
+        leader.submit(group.proposed("more", mail("b", "succeeds"), mail("b", "behind"), mail("c", "fails")));
+        List<UUID> running =
+                leader.running.stream().map(each -> each.effect().id()).toList();
+
+        leader.intervene(Kind.HOLD, "effects");
+        assertThat(reportedRunning()).hasSize(2).containsExactlyInAnyOrderElementsOf(running);
+        assertThat(leader.deliver()).isEqualTo("succeeds");
+        leader.intervene(Kind.HOLD, "effects");
+        assertThat(reportedRunning()).containsExactly(running.get(1));
+        leader.fail();
+        leader.intervene(Kind.HOLD, "effects");
+        assertThat(reportedRunning()).isEmpty();
+
+        leader.after(600_000);
+        assertThat(leader.view().delivering().attempts()).isEqualTo(3);
+        assertThat(leader.view().delivering().failing()).isZero();
+        leader.intervene(Kind.RELEASE, "effects");
+        assertThat(deliverAll()).containsExactlyInAnyOrder("waits to be retried", "behind", "fails");
+    }
+
+    @Test
+    void anAttemptThatOutlastsAHoldIsRetried() {
+        leader.submit(group.proposed("set", mail("k", "slow")));
+        leader.intervene(Kind.HOLD, "effects");
+        leader.intervene(Kind.RELEASE, "effects");
+
+        leader.fail();
+        leader.after(100);
+
+        assertThat(deliverAll()).containsExactly("slow");
+    }
+
+    @Test
+    void aTickThatLogHasRefusedBeforeAHoldFiresNothing() {
+        leader.submit(group.proposed("set", timer("a", 10, "a")));
+        leader.keepsRequests = true;
+        leader.after(10);
+        leader.refuseRequests();
+
+        leader.intervene(Kind.HOLD, "timers");
+        leader.after(60_000);
+
+        assertThat(group.machine.state()).containsExactly("set");
+    }
+
+    @Test
+    void aTimerThatIsParkedAfterTheReleaseIsNotOvertaken() {
+        leader.submit(group.proposed("set", timer("a", 10, "a"), timer("b", 20, "b")));
+        leader.intervene(Kind.HOLD, "timers");
+        leader.keepsRequests = true;
+        leader.after(10);
+        leader.intervene(Kind.RELEASE, "timers");
+        leader.after(10);
+
+        leader.keepsRequests = false;
+        leader.settle();
+
+        assertThat(group.machine.state()).containsExactly("set", "a", "b");
+    }
+
+    @Test
+    void aReleaseLeavesWhatTheSettingHoldsAndReportsIt() {
+        electHolding(HeldWork.EFFECTS);
+        leader.submit(group.proposed("set", mail("k", "held")));
+        leader.intervene(Kind.HOLD, "effects");
+
+        leader.intervene(Kind.RELEASE, "effects");
+
+        assertThat(leader.running).isEmpty();
+        assertThat(HeldWork.ofBits(
+                        group.machine.appliedState().managed().hold.report().setting()))
+                .containsExactly(HeldWork.EFFECTS);
+        assertThat(leader.intervene(Kind.HOLD, "timer")).isInstanceOf(Reply.Declined.class);
     }
 
     @Test

@@ -32,6 +32,9 @@ final class ScriptedLeader implements LeaderPort {
     /** Whether entries are logged as they were requested, as for a state that cannot be copied. */
     boolean skipsDryRuns;
 
+    /** Whether the leader's own entries wait in Log's queue. */
+    boolean keepsRequests;
+
     private final List<Payload> appended = new ArrayList<>();
     private Supplier<DryRunCopy> copy;
     private DryRun.Result result;
@@ -89,12 +92,19 @@ final class ScriptedLeader implements LeaderPort {
         settle();
     }
 
+    /** Refuses the entries that wait, and appends later ones again. */
+    void refuseRequests() {
+        tasks.refused(group.term, List.copyOf(appended), "its queue is full", now);
+        appended.clear();
+        keepsRequests = false;
+    }
+
     ManagedView view() {
         return tasks.view(now, group.millis);
     }
 
     void settle() {
-        for (tasks.step(now, group.millis); !appended.isEmpty(); tasks.step(now, group.millis)) {
+        for (tasks.step(now, group.millis); !keepsRequests && !appended.isEmpty(); tasks.step(now, group.millis)) {
             List<Payload> payloads = List.copyOf(appended);
             assertThat(group.log.size()).as("entries").isLessThan(5_000);
             appended.clear();

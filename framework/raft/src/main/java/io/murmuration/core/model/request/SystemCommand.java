@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's change to a pending timer or effect, or the report of a projection. It is sent and logged as a command
- * with a reserved serializer id, so a session applies it once, and an older leader refuses it as an unknown type. The
- * bytes are a version, the kind, and the target in UTF-8.
+ * An operator's change to pending work, or the report of a projection. It is sent and logged as a command with a
+ * reserved serializer id, so a session applies it once, and an older leader refuses it as an unknown type. The bytes
+ * are a version, the kind, and the target in UTF-8.
  *
  * @param target a timer's {@linkplain ManagedState.Timer#idOf id}, or an effect's id; empty for all timers
  */
@@ -32,7 +32,9 @@ public record SystemCommand(Kind kind, String target) {
             Kind.DISCARD_EFFECT,
             Kind.PROJECTION,
             Kind.PURGE,
-            Kind.REBUILD_INDEX);
+            Kind.REBUILD_INDEX,
+            Kind.HOLD,
+            Kind.RELEASE);
 
     /** What an operator can do. */
     public enum Kind {
@@ -51,10 +53,17 @@ public record SystemCommand(Kind kind, String target) {
         /** Deletes expired keys and old replies, and gives the members of a purge an index to pass. */
         PURGE,
         /** Discards the index whose id is the target, so that it is built again. */
-        REBUILD_INDEX
+        REBUILD_INDEX,
+        /** Adds the kinds of work that the target lists to the group's hold. */
+        HOLD,
+        /** Removes them from it. */
+        RELEASE
     }
 
     public int featureLevel() {
+        if (kind == Kind.HOLD || kind == Kind.RELEASE) {
+            return FeatureLevel.BOUNDED_REPLIES;
+        }
         if (kind == Kind.REBUILD_INDEX) {
             return FeatureLevel.LOGGED_RESULTS;
         }

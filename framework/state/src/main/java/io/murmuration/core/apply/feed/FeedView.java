@@ -35,7 +35,9 @@ public record FeedView(
 
         /** Its own failure, or else that events wait and no node reports; empty if there is neither. */
         public String failure() {
-            return projection.failure().isEmpty() && Math.min(millis, silentMillis) > ABANDONED_MILLIS
+            return projection.failure().isEmpty()
+                            && !projection.isHeld()
+                            && Math.min(millis, silentMillis) > ABANDONED_MILLIS
                     ? "No node runs it. Start it, or if it was retired, run \"murmuration projections forget\"."
                     : projection.failure();
         }
@@ -44,6 +46,21 @@ public record FeedView(
         public String failure(boolean held) {
             return held ? projection.failure() : failure();
         }
+    }
+
+    /**
+     * The view of a group that holds projections. One that is asked for by {@code name} is held even if it has never
+     * run.
+     */
+    public FeedView held(String name) {
+        List<Lag> known = projections.isEmpty() && !name.isEmpty()
+                ? List.of(new Lag(ProjectionRecord.absent(name), end, 0, 0, 0))
+                : projections;
+        List<Lag> held = known.stream()
+                .map(lag -> new Lag(
+                        lag.projection().held(), lag.events(), lag.millis(), lag.retentionUsed(), lag.silentMillis()))
+                .toList();
+        return new FeedView(active, first, end, bytes, bytesMax, declaredBytes, ageMillis, held);
     }
 
     public boolean isCapped() {

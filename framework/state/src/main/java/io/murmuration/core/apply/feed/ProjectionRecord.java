@@ -41,6 +41,9 @@ public record ProjectionRecord(
     /** No instance has this name. */
     private static final String RETIRED = "resharded/";
 
+    /** Nor has any this one. */
+    private static final String HELD = "held";
+
     /** When a projection can be rebuilt. */
     public enum Rebuilds {
         NEVER,
@@ -72,6 +75,18 @@ public record ProjectionRecord(
 
     public boolean isRetired() {
         return owner.equals(RETIRED);
+    }
+
+    /**
+     * How the record is shown while its group holds projections. No instance owns it, so those of every release stop.
+     * The node stays until its instance has done so.
+     */
+    ProjectionRecord held() {
+        return isRetired() ? this : ownedBy(HELD + "/" + node());
+    }
+
+    public boolean isHeld() {
+        return instance().equals(HELD);
     }
 
     static ProjectionRecord parse(String text) {

@@ -45,7 +45,8 @@ public final class Projections {
                 .toList();
     }
 
-    public Reply apply(String logged, long index, long millis, long elapsedMillis) {
+    /** While projections are {@code held}, no instance can become the owner of one. */
+    public Reply apply(String logged, long index, long millis, long elapsedMillis, boolean held) {
         Change change;
         ProjectionRecord next;
         try {
@@ -59,6 +60,12 @@ public final class Projections {
         ProjectionRecord stored = named(next.name()).stream().findFirst().orElse(ProjectionRecord.absent(next.name()));
         if (change == Change.REPORT && stored.revision() != next.revision()) {
             return new Reply.Declined("Another node has changed the record of the projection.");
+        }
+        if (held
+                && change == Change.REPORT
+                && !next.instance().isEmpty()
+                && !next.instance().equals(stored.instance())) {
+            return new Reply.Declined("The projections are held until \"murmuration release projections\" is run.");
         }
         if (stored.revision() == 0 && change != Change.REPORT) {
             return new Reply.Declined("No projection with this name has run.");

@@ -15,8 +15,8 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.MachineOptions;
-import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.spi.Relayed;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -43,6 +43,9 @@ final class Deliveries {
 
     /** Begins the name of the handler slots and of the window's part for partitions that use little of them. */
     private static final String FEW = "few ";
+
+    /** How many effects the report of a hold names. */
+    private static final int UNSETTLED_MAX = 10;
 
     private final AppliedState<?> state;
     private final EffectOwners owners;
@@ -88,6 +91,7 @@ final class Deliveries {
     /** The partitions that have heads, and further keys outside the window. */
     private final Set<String> leftOut = new HashSet<>();
 
+    private boolean holds;
     private int runningRetries;
     private long attempts;
     private long failures;
@@ -133,6 +137,9 @@ final class Deliveries {
         boolean performed;
         boolean succeeded;
         boolean resultWaits;
+
+        /** Whether a hold has met its attempt, which is therefore its last. */
+        boolean held;
 
         Head(ManagedState.Effect effect, String queue, @Nullable String receiver) {
             this.queue = queue;
@@ -194,9 +201,55 @@ final class Deliveries {
         inFlight.limit(room);
     }
 
-    void begin(long now) {
+    void begin(boolean held, long now) {
+        holds = held;
         backlog().listen(key -> firstChanged(key, backlog().first(key)));
         window.begin(now, this::found);
+    }
+
+    /** Starts or ends a hold. Attempts that are running end as usual, so that their results are logged. */
+    void hold(boolean held, long now) {
+        if (held == holds) {
+            return;
+        }
+        holds = held;
+        heads.values()
+                .forEach(head -> head.held = head.receiver == null
+                        && isHeld(Objects.requireNonNull(backlog().first(head.queue))));
+        if (!held) {
+            window.scanAll(now, this::found);
+            return;
+        }
+        clearWaiting();
+        List<Head> waiting = heads.values().stream()
+                .filter(head -> head.receiver == null && !head.succeeded && !running.containsKey(head.attempt))
+                .sorted(Comparator.comparing(head -> head.queue))
+                .toList();
+        for (Head head : waiting) {
+            if (head.held) {
+                forget(head);
+            } else {
+                enqueue(head);
+            }
+        }
+    }
+
+    /** Returns some of the held effects whose attempt is running, or whose completion is not applied. */
+    List<UUID> unsettled() {
+        return heads.values().stream()
+                .filter(head -> head.held)
+                .map(head -> head.id)
+                .sorted()
+                .limit(UNSETTLED_MAX)
+                .toList();
+    }
+
+    private void clearWaiting() {
+        fresh.clear();
+        due.clear();
+        withoutSlot.clear();
+        withoutMemory.clear();
+        retries.clear();
     }
 
     private EffectBacklog backlog() {
@@ -210,8 +263,7 @@ final class Deliveries {
         running.clear();
         inFlight.clear();
         heads.clear();
-        fresh.clear();
-        due.clear();
+        clearWaiting();
         holdingUp.clear();
         headsBy.clear();
         leftOut.clear();
@@ -219,9 +271,6 @@ final class Deliveries {
         if (backlog() instanceof RowEffects rows) {
             rows.forgetUse();
         }
-        withoutSlot.clear();
-        withoutMemory.clear();
-        retries.clear();
         receivers = new Receivers<>(limits, Head::fits);
         failing.clear();
         runningRetries = 0;
@@ -271,7 +320,7 @@ final class Deliveries {
     /** A held effect is never tracked, so it takes no memory and has no attempt. Sent commands are not held. */
     private boolean isHeld(ManagedState.Effect effect) {
         try {
-            return limits.held().contains(HeldWork.EFFECTS)
+            return holds
                     && !limits.sent().includes(effect.value(), state.blueprint().codec());
         } catch (RuntimeException undecodable) {
             return true;
@@ -582,7 +631,9 @@ final class Deliveries {
         if (head.receiver != null) {
             receivers.answered(head.receiver);
         }
-        if (!keepsFailing(head)) {
+        if (head.held) {
+            forget(head);
+        } else if (!keepsFailing(head)) {
             window.leftOutUntil(Deadline.after(now, limits.backoffMaxNanos()));
         } else if (head.receiver == null) {
             head.account = head.bytes == 0 ? head.type : "retried " + head.type;

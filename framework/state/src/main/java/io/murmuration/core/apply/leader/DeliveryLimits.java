@@ -11,7 +11,7 @@ import java.util.Set;
  * @param backoffMaxNanos the longest pause
  * @param concurrency the maximum number of attempts in progress
  * @param sent the effects that are commands, and their size limit
- * @param held what this node does not start
+ * @param held what this node's setting holds
  */
 public record DeliveryLimits(
         long timeoutNanos,

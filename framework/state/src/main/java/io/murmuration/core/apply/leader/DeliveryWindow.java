@@ -81,11 +81,15 @@ final class DeliveryWindow {
         return keys <= share() / 16;
     }
 
-    /** Passes on all keys now, or lets the scan find them. */
     void begin(long now, Consumer<String> found) {
         destinations.clear();
         position = new Position(0, "");
         scanAllAt = Deadline.NEVER;
+        scanAll(now, found);
+    }
+
+    /** Passes on all keys now, or lets the scan find them. */
+    void scanAll(long now, Consumer<String> found) {
         nextPageAt = now;
         scanAllUntil = state.managed().areRows() ? position.nextLap() : null;
         if (scanAllUntil == null) {

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,7 @@ public final class LeaderTasks {
     private final KeyRetention retention;
     private final KeyPressure pressure;
     private final LeaderPort port;
-    private final boolean holdsTimers;
+    private final Set<HeldWork> setting;
     private final WithheldEntities withheld = new WithheldEntities();
     private final DryRuns dryRuns;
     private final Deliveries deliveries;
@@ -70,6 +71,12 @@ public final class LeaderTasks {
     private ManagedState.@Nullable Retention requestedRetention;
     private ManagedView view = ManagedView.EMPTY;
 
+    /** The last hold or release that this leader has answered. */
+    private long answered;
+
+    /** Whether a tick that parks its timer may be outstanding. */
+    private boolean parks;
+
     /** It stops the replica at its next step, and not while that reports its status. */
     private @Nullable TableFailed viewFailure;
 
@@ -81,7 +88,7 @@ public final class LeaderTasks {
         this.retention = new KeyRetention(machine.blueprint(), state, port);
         this.pressure = new KeyPressure(state, options);
         this.port = port;
-        this.holdsTimers = limits.held().contains(HeldWork.TIMERS);
+        this.setting = limits.held();
         this.deliveries = new Deliveries(machine.blueprint(), state, limits, port);
         this.relations = state.schema() == null ? null : new RelationSupport(state, state.schema(), port);
         this.dryRuns = new DryRuns(
@@ -106,6 +113,7 @@ public final class LeaderTasks {
                 || dryRuns.isRequested()
                 || tables.timers.count() > 0
                 || tables.effects.count() > 0
+                || tables.hold.unanswered() != 0
                 || pressure.applies()
                 || !retention.wanted().equals(tables.keys.retention());
     }
@@ -128,6 +136,8 @@ public final class LeaderTasks {
         ticks = null;
         planner = null;
         requestedRetention = null;
+        answered = 0;
+        parks = false;
         if (resumes != null) {
             resumes.end();
             resumes = null;
@@ -285,11 +295,11 @@ public final class LeaderTasks {
                 && state.applied().term() == term
                 && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE) {
             ticks = new TickSchedule(state);
-            resumes = new ResumeSchedule(state, options.backlog(), holdsTimers);
+            resumes = new ResumeSchedule(state, options.backlog());
             planner = reports == null
                     ? null
                     : new SchemaPlanner(state, Objects.requireNonNull(state.schema()), reports, room, port);
-            deliveries.begin(now);
+            deliveries.begin(holds(HeldWork.EFFECTS), now);
         }
         if (ticks != null && resumes != null) {
             Payload change = planner == null ? null : planner.step(now, dryRuns.latest());
@@ -299,23 +309,37 @@ public final class LeaderTasks {
             unsent.addAll(pressure.step(now));
             logRetention(now);
             fireTimers(ticks, resumes, now, millis);
+            deliveries.hold(holds(HeldWork.EFFECTS), now);
             deliveries.step(now);
+            reportHold();
             send(now);
         }
         observer.step(ticks != null, dryRuns.isCopying(), deliveries.view(), now);
     }
 
+    /** Whether the group's stored hold or this node's setting names a kind of work. */
+    private boolean holds(HeldWork kind) {
+        return setting.contains(kind) || state.managed().hold.kinds().contains(kind);
+    }
+
+    private void reportHold() {
+        long request = state.managed().hold.unanswered();
+        if (request != 0 && request != answered) {
+            answered = request;
+            unsent.add(new Payload.HoldReport(
+                    request, state.blueprint().self().node(), HeldWork.bits(setting), deliveries.unsettled()));
+        }
+    }
+
     private void fireTimers(TickSchedule ticks, ResumeSchedule resumes, long now, long millis) {
+        boolean holdsTimers = holds(HeldWork.TIMERS);
         if (holdsTimers && !state.rules().holdsTimers()) {
             return; // This level cannot park a timer, and the framework has none of its own at it.
         }
-        int first = unsent.size();
-        unsent.addAll(resumes.step());
-        if (!resumes.isReleasing()) {
+        parks = holdsTimers || (parks && ticks.isOutstanding());
+        unsent.addAll(resumes.step(holdsTimers));
+        if (holdsTimers || !(parks || resumes.hasHeld())) {
             unsent.addAll(Collections.nCopies(ticks.step(now, millis, resumes.needsTime()), TICK));
-        }
-        if (holdsTimers) {
-            unsent.subList(first, unsent.size()).replaceAll(TimerHold::parking);
         }
     }
 
@@ -344,6 +368,9 @@ public final class LeaderTasks {
             refused.clear();
         }
         if (!unsent.isEmpty()) {
+            if (holds(HeldWork.TIMERS)) {
+                unsent.replaceAll(TimerHold::parking);
+            }
             port.append(term, List.copyOf(unsent));
             unsent.clear();
         }

@@ -24,7 +24,7 @@ final class ManagedObserver {
 
     private final AppliedState<?> state;
     private final MachineOptions options;
-    private final Set<HeldWork> held;
+    private final Set<HeldWork> setting;
     /** One attempt may take the whole timeout and still succeed. */
     private final long stuckAfterMillis;
 
@@ -49,7 +49,7 @@ final class ManagedObserver {
     ManagedObserver(AppliedState<?> state, MachineOptions options, DeliveryLimits limits) {
         this.state = state;
         this.options = options;
-        this.held = limits.held();
+        this.setting = limits.held();
         this.stuckAfterMillis = 2 * (limits.timeoutNanos() / 1_000_000);
     }
 
@@ -156,7 +156,8 @@ final class ManagedObserver {
                         tables.timers.awaitingQueues(),
                         state.counts().dropped()),
                 keyLimit,
-                held);
+                setting,
+                tables.hold.kinds());
     }
 
     /** The keys of the largest partition last the shortest time. */

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param rejectsOnException whether it rejects a command whose fold throws
  * @param waits what has made no progress
  * @param blocked what waits for the backlog or for an operator
- * @param held what this node does not start
+ * @param setting the work that this node's setting holds
+ * @param stored the work that the group's stored hold names
  */
 public record ManagedView(
         int version,
@@ -45,7 +46,8 @@ public record ManagedView(
         Waits waits,
         Blocked blocked,
         KeyLimit keyLimit,
-        Set<HeldWork> held) {
+        Set<HeldWork> setting,
+        Set<HeldWork> stored) {
 
     /** The view of a Machine that has applied nothing. */
     public static final ManagedView EMPTY = new ManagedView(
@@ -68,7 +70,13 @@ public record ManagedView(
             Waits.NONE,
             Blocked.NONE,
             KeyLimit.NONE,
+            Set.of(),
             Set.of());
+
+    /** {@return what this node does not start} */
+    public Set<HeldWork> held() {
+        return HeldWork.union(setting, stored);
+    }
 
     /**
      * The limit of idempotency keys.

@@ -30,7 +30,6 @@ final class ResumeSchedule {
     private final PartitionShares shares;
     private final ManagedTables tables;
     private final MachineOptions.Backlog limit;
-    private final boolean holds;
 
     /** Unless a scan is pending, includes every effect key that has parked timers and is below its own limit. */
     private final Set<String> queues = new LinkedHashSet<>();
@@ -60,11 +59,11 @@ final class ResumeSchedule {
     private long unusedBefore;
 
     /** Starts once the leader's first entry is applied, so that all later entries are its own. */
-    ResumeSchedule(AppliedState<?> state, MachineOptions.Backlog limit, boolean holds) {
+    ResumeSchedule(AppliedState<?> state, MachineOptions.Backlog limit) {
         this.state = state;
         this.tables = state.managed();
         this.limit = limit;
-        this.holds = holds;
+
         this.probes = new CauseProbes(state);
         this.shares = new PartitionShares(state);
         tables.mayResume = this::changed;
@@ -118,8 +117,8 @@ final class ResumeSchedule {
         tables.mayResume = null;
     }
 
-    /** Returns the entries to append now. */
-    List<Payload> step() {
+    /** Returns the entries to append now. Timers that were held resume unless the leader still {@code holds} them. */
+    List<Payload> step(boolean holds) {
         if (wave > 0) {
             if (state.counts().resumes() - appliedBefore < wave) {
                 return List.of();
@@ -132,16 +131,16 @@ final class ResumeSchedule {
             }
             wave = 0;
         }
-        List<Payload> entries = isReleasing() ? released() : forOtherCauses();
+        List<Payload> entries = !holds && hasHeld() ? released() : forOtherCauses();
         wave = entries.size();
         appliedBefore = state.counts().resumes();
         unusedBefore = state.counts().unusedResumes();
         return entries;
     }
 
-    /** Whether timers remain that an earlier leader has held. No other timer may overtake them. */
-    boolean isReleasing() {
-        return !holds && tables.timers.countIn(TimerHold.QUEUE) > 0;
+    /** Whether timers remain that a hold has parked. No other timer may overtake them. */
+    boolean hasHeld() {
+        return tables.timers.countIn(TimerHold.QUEUE) > 0;
     }
 
     private List<Payload> released() {

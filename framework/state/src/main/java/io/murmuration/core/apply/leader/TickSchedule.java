@@ -64,6 +64,11 @@ public final class TickSchedule {
         return wanted;
     }
 
+    /** Whether a requested tick is not applied yet. */
+    boolean isOutstanding() {
+        return requested > state.counts().ticks();
+    }
+
     /** While ticks are outstanding there is no deadline: applying them causes the next step. */
     long wakeAt() {
         return wakeAt;

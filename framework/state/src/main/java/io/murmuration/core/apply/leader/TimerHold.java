@@ -20,9 +20,11 @@ public final class TimerHold {
 
     private TimerHold() {}
 
-    /** Returns what to append in place of a tick or a resumption. */
-    static Payload parking(Payload firing) {
-        return new Payload.Held(firing, PARKED);
+    /** Returns what to append in place of a tick or a resumption. Any other payload stays as it is. */
+    static Payload parking(Payload payload) {
+        return payload instanceof Payload.Tick || payload instanceof Payload.Resume
+                ? new Payload.Held(payload, PARKED)
+                : payload;
     }
 
     /** Whether {@link #parking} has made this payload. */

@@ -1,0 +1,102 @@
+package io.murmuration.bootstrap.admin;
+
+import io.murmuration.GroupClient;
+import io.murmuration.NotAppliedException;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.HeldShard;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.HoldChanged;
+import io.murmuration.bootstrap.health.ReplicaSurvey;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Payload;
+import io.murmuration.data.HoldAccess;
+import io.murmuration.data.HoldChange;
+import io.murmuration.machine.internal.HeldWork;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The routes that hold and release the timers, effects and projections of a group or service. */
+final class Holds {
+    private static final int SHARDS_SHOWN_MAX = 3;
+
+    private Holds() {}
+
+    static Operations.Work change(GroupClient store, boolean holds, RequestBody body) {
+        HoldAccess access = (HoldAccess) store;
+        if (Objects.requireNonNull(access.machine()).initial() instanceof HeldWork.Exempt) {
+            throw ApiException.badRequest(store.group() + " has only the framework's own work. Name its service.");
+        }
+        Set<HeldWork> work = workIn(body.allowing("work"));
+        List<HoldChange> shards = HoldChange.start(access, holds, work, body.timeout());
+        return Operations.Work.of(
+                ReplicaSurvey.<HoldChange.Result>all(Documents.map(shards, HoldChange::result))
+                        .thenApply(results -> document(store.group(), holds, work, results)),
+                () -> progress(shards));
+    }
+
+    private static Set<HeldWork> workIn(RequestBody body) {
+        try {
+            Set<HeldWork> work = body.has("work") ? HeldWork.parse(body.text("work")) : HeldWork.ALL;
+            if (!work.isEmpty()) {
+                return work;
+            }
+        } catch (IllegalArgumentException unknown) {
+            // The message below names the field instead of the setting.
+        }
+        throw ApiException.badRequest(
+                "\"work\" must list any of timers, effects and projections, separated by commas. Leave it out"
+                        + " for all.");
+    }
+
+    private static String progress(List<HoldChange> shards) {
+        return shards.stream()
+                .map(HoldChange::progress)
+                .filter(each -> !each.running().isEmpty())
+                .limit(SHARDS_SHOWN_MAX)
+                .map(each ->
+                        "Shard " + each.shard() + " waits for " + each.running().get(0) + ".")
+                .collect(Collectors.joining(" "));
+    }
+
+    private static HoldChanged document(
+            String name, boolean holds, Set<HeldWork> work, List<HoldChange.Result> results) {
+        String unsupported = "A stored hold needs feature level " + FeatureLevel.BOUNDED_REPLIES
+                + ", which is active once all members run this release and none holds it back with"
+                + " murmuration.feature-level-max. Until then, "
+                + (holds
+                        ? "restart every node with --hold "
+                                + HeldWork.words(work).replace(" ", "") + " (the setting " + HeldWork.KEY + ")."
+                        : "remove " + HeldWork.words(work) + " from the setting " + HeldWork.KEY
+                                + " (--hold), and restart the nodes.");
+        if (results.stream().allMatch(each -> each.failure() instanceof NotAppliedException.Unsupported)) {
+            throw new ApiException(409, "hold_unsupported", "Nothing was changed in " + name + ". " + unsupported);
+        }
+        Map<String, List<String>> settings = new TreeMap<>();
+        List<HeldShard> shards = new ArrayList<>();
+        for (HoldChange.Result each : results) {
+            HoldAccess.Reading status = each.status();
+            Payload.HoldReport report = status == null ? null : status.report();
+            if (report != null && report.setting() != 0) {
+                settings.put(report.leader(), words(HeldWork.ofBits(report.setting())));
+            }
+            Throwable failure = each.failure();
+            String error = failure instanceof NotAppliedException.Unsupported
+                    ? unsupported
+                    : failure == null ? null : ApiException.messageOf(failure);
+            shards.add(new HeldShard(
+                    each.shard(),
+                    status == null ? 0 : status.index(),
+                    status == null ? List.of() : words(status.held()),
+                    each.running(),
+                    error));
+        }
+        return new HoldChanged(name, results.stream().allMatch(HoldChange.Result::isComplete), shards, settings);
+    }
+
+    static List<String> words(Set<HeldWork> work) {
+        return work.stream().sorted().map(HeldWork::word).toList();
+    }
+}

@@ -1,0 +1,208 @@
+package io.murmuration.data;
+
+import io.murmuration.DeclinedException;
+import io.murmuration.core.apply.feed.FeedQuery;
+import io.murmuration.core.apply.feed.FeedView;
+import io.murmuration.core.apply.feed.ProjectionRecord;
+import io.murmuration.core.apply.feed.Projections;
+import io.murmuration.core.model.Payload;
+import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.internal.HeldWork;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds or releases work in one shard, and waits until the work that was running has ended. Each step starts when the
+ * previous one has completed.
+ */
+public final class HoldChange {
+    private static final long POLL_NANOS = 100_000_000;
+
+    /** The polls after which the request is logged again, which makes the leader report again. */
+    private static final int POLLS_PER_REQUEST = 10;
+
+    /**
+     * Longer than a projection's lease on its shard, and than the interval at which an idle client reads its record.
+     */
+    private static final long SILENT_OWNER_NANOS = 12_000_000_000L;
+
+    /** Leaves the last call time for its answer. */
+    private static final long CALL_NANOS_MIN = 2_000_000_000;
+
+    /**
+     * How far a shard has come.
+     *
+     * @param status null if it has not answered
+     * @param running the work that has not ended, as clauses
+     * @param failure why it has stopped early, or null
+     */
+    public record Result(
+            int shard,
+            HoldAccess.@Nullable Reading status,
+            List<String> running,
+            @Nullable Throwable failure) {
+        /** Whether the change is in force, whichever node leads. */
+        public boolean isComplete() {
+            return running.isEmpty() && failure == null;
+        }
+    }
+
+    /** A projection's record has had a revision since a time. */
+    private record Seen(long revision, long since) {}
+
+    private final HoldAccess access;
+    private final int shard;
+    private final boolean holds;
+    private final Set<HeldWork> work;
+    private final long deadline;
+    private final CompletableFuture<Result> result = new CompletableFuture<>();
+    private final Map<String, Seen> owners = new HashMap<>();
+    private volatile HoldAccess.@Nullable Reading status;
+    private volatile List<String> running = List.of("the answer of its leader");
+    private long loggedAt;
+    private int polls;
+
+    /** Starts the change in every shard. A shard that fails does not stop the others. */
+    public static List<HoldChange> start(HoldAccess access, boolean holds, Set<HeldWork> work, Duration timeout) {
+        List<HoldChange> all = IntStream.range(0, access.shards())
+                .mapToObj(shard -> new HoldChange(access, shard, holds, work, timeout))
+                .toList();
+        all.forEach(each -> each.then(each.request(), logged -> {
+            each.loggedAt = access.nanos();
+            each.read();
+        }));
+        return all;
+    }
+
+    private HoldChange(HoldAccess access, int shard, boolean holds, Set<HeldWork> work, Duration timeout) {
+        this.access = access;
+        this.shard = shard;
+        this.holds = holds;
+        this.work = work;
+        this.deadline = access.nanos() + timeout.toNanos();
+    }
+
+    /** It never fails. */
+    public CompletableFuture<Result> result() {
+        return result;
+    }
+
+    /** The state so far. */
+    public Result progress() {
+        return result.getNow(new Result(shard, status, running, null));
+    }
+
+    private Duration left() {
+        return Duration.ofNanos(Math.max(CALL_NANOS_MIN, deadline - access.nanos()));
+    }
+
+    private CompletionStage<Void> request() {
+        polls = 0;
+
+        return access.changeHold(shard, holds, work, left());
+    }
+
+    private void read() {
+        then(access.readHold(shard, left()), this::check);
+    }
+
+    private void check(HoldAccess.Reading found) {
+        status = found;
+        if (holds ? !found.held().containsAll(work) : !Collections.disjoint(found.held(), work)) {
+            throw new DeclinedException(
+                    "Another request has " + (holds ? "released" : "held") + " the work meanwhile.");
+        }
+        Payload.HoldReport report = found.report();
+        boolean awaitsEffects = holds && work.contains(HeldWork.EFFECTS);
+        if (report == null || (awaitsEffects && !report.running().isEmpty())) {
+            running = report == null
+                    ? running
+                    : report.running().stream().map(id -> "the effect " + id).toList();
+            pause(++polls < POLLS_PER_REQUEST ? this::read : () -> then(request(), logged -> read()));
+            return;
+        }
+        // A leader that was replaced before the hold may deliver until it steps down.
+        long remaining = awaitsEffects ? loggedAt + 2 * found.electionTimeout().toNanos() - access.nanos() : 0;
+        later(Math.max(0, remaining), this::readProjections);
+    }
+
+    private void readProjections() {
+        MachineOptions options = Objects.requireNonNull(access.options());
+        if (holds && work.contains(HeldWork.PROJECTIONS) && options.publishing() != null) {
+            then(access.readFeed(shard, new FeedQuery.ReadProjections(""), left()), this::checkProjections);
+        } else {
+            result.complete(new Result(shard, status, List.of(), null));
+        }
+    }
+
+    private void checkProjections(FeedView view) {
+        List<ProjectionRecord> owned = view.projections().stream()
+                .map(FeedView.Lag::projection)
+                .filter(each -> !each.node().isEmpty())
+                .toList();
+        running = owned.stream()
+                .map(each -> "the projection " + each.name() + " on " + each.node())
+                .toList();
+        if (owned.isEmpty()) {
+            end(null);
+            return;
+        }
+        CompletableFuture<?>[] dismissals =
+                owned.stream().filter(this::isSilent).map(this::dismiss).toArray(CompletableFuture[]::new);
+        then(CompletableFuture.allOf(dismissals), done -> pause(this::readProjections));
+    }
+
+    private boolean isSilent(ProjectionRecord projection) {
+        Seen seen = owners.merge(
+                projection.name(),
+                new Seen(projection.revision(), access.nanos()),
+                (former, now) -> former.revision() == now.revision() ? former : now);
+        return access.nanos() - seen.since() > SILENT_OWNER_NANOS;
+    }
+
+    /** The owner is gone or cut off, and can start no write. If it has reported meanwhile, this is declined. */
+    private CompletableFuture<Boolean> dismiss(ProjectionRecord projection) {
+        return access.changeProjection(shard, Projections.Change.REPORT.of(projection.ownedBy("")), left())
+                .handle((done, declined) -> true)
+                .toCompletableFuture();
+    }
+
+    private void pause(Runnable next) {
+        if (deadline - access.nanos() > 0) {
+            later(POLL_NANOS, next);
+        } else {
+            end(null);
+        }
+    }
+
+    private void later(long delayNanos, Runnable next) {
+        CompletableFuture<Boolean> due = new CompletableFuture<>();
+        then(due, waited -> next.run());
+        access.later(delayNanos, () -> due.complete(true));
+    }
+
+    private <T> void then(CompletionStage<T> stage, Consumer<T> next) {
+        var unused = stage.thenAccept(next).exceptionally(failure -> {
+            end(
+                    failure instanceof CompletionException
+                            ? Objects.requireNonNullElse(failure.getCause(), failure)
+                            : failure);
+            return null;
+        });
+    }
+
+    private void end(@Nullable Throwable failure) {
+        result.complete(new Result(shard, status, failure == null ? running : List.of(), failure));
+    }
+}
