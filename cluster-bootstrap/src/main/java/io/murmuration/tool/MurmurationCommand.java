@@ -29,6 +29,7 @@ import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.data.CheckReleaseCommand;
 import io.murmuration.tool.data.ExportCommand;
 import io.murmuration.tool.data.ImportCommand;
+import io.murmuration.tool.data.UndoCommand;
 import io.murmuration.tool.journal.JournalCommand;
 import io.murmuration.tool.recovery.RecoverCommand;
 import io.murmuration.tool.recovery.RestoreCommand;
@@ -86,6 +87,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             CheckBackupCommand.class,
             CheckReleaseCommand.class,
             RestoreCommand.class,
+            UndoCommand.class,
             EntityCommand.class,
             ExportCommand.class,
             ImportCommand.class,

@@ -9,6 +9,7 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.table.TablePrefix;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.ByteProgress;
 import java.io.ByteArrayOutputStream;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -27,13 +29,15 @@ import org.jspecify.annotations.Nullable;
  * A backup file whose checksums have been verified.
  *
  * @param table the first fields of its snapshot if that has entities, otherwise null
+ * @param held the work that a restored group starts with held
  */
 public record BackupSource(
         Path file,
         BackupInfo info,
         SnapshotHead head,
         long snapshotBytes,
-        @Nullable TablePrefix table) {
+        @Nullable TablePrefix table,
+        Set<HeldWork> held) {
     /** Reads the whole file. */
     public static BackupSource check(Path file, ByteProgress progress) throws IOException {
         if (Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file)) {
@@ -48,7 +52,8 @@ public record BackupSource(
             if (table != null && (!table.source().isEmpty() || table.snapshotBytes() != snapshot.bytes)) {
                 throw new IOException(file + " does not hold the entities that it lists. Use another backup.");
             }
-            return new BackupSource(file, info, StoredForms.snapshotHead(beginning), snapshot.bytes, table);
+            SnapshotHead head = StoredForms.snapshotHead(beginning.duplicate());
+            return new BackupSource(file, info, head, snapshot.bytes, table, StoredForms.heldWork(beginning));
         } catch (CodecException e) {
             throw new IOException(file + " cannot be restored by this build: " + e.getMessage(), e);
         }

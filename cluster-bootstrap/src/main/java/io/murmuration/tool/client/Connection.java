@@ -79,9 +79,44 @@ public final class Connection {
         return listed;
     }
 
-    private List<NodeClient> connect() {
+    /** Whether the options or the environment name any node. */
+    public boolean isGiven() {
+        return urlCount() > 0;
+    }
+
+    public int urlCount() {
+        return given().size();
+    }
+
+    /** The options with which another command reaches the same nodes. They never include the token itself. */
+    public List<String> arguments() {
+        List<String> urlsGiven =
+                given().stream().map(url -> parse(url).toString()).toList();
+        List<String> words = new ArrayList<>(List.of("--url", String.join(",", urlsGiven)));
+        if (discover) {
+            words.add("--discover");
+        }
+        addFile(words, "--token-file", tokenFile);
+        addFile(words, "--tls-ca", ca);
+        addFile(words, "--tls-certificate", certificate);
+        addFile(words, "--tls-key", key);
+        return words;
+    }
+
+    private static void addFile(List<String> words, String option, @Nullable Object file) {
+        if (file != null) {
+            words.addAll(
+                    List.of(option, Path.of(file.toString()).toAbsolutePath().toString()));
+        }
+    }
+
+    private List<String> given() {
         String fallback = variable("MURMURATION_URL");
-        List<String> given = urls.isEmpty() && fallback != null ? List.of(fallback.split(",")) : urls;
+        return urls.isEmpty() && fallback != null ? List.of(fallback.split(",")) : urls;
+    }
+
+    private List<NodeClient> connect() {
+        List<String> given = given();
         if (given.isEmpty()) {
             throw CommandException.unusable(
                     "Name a node's management port with --url or MURMURATION_URL, such as http://127.0.0.1:7626.");

@@ -8,6 +8,7 @@ import io.murmuration.data.archive.Cut;
 import io.murmuration.data.archive.DamagedFile;
 import io.murmuration.data.archive.LogReplay;
 import io.murmuration.data.archive.Timeline;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.sharding.backup.BackupManifest;
 import java.io.IOException;
@@ -45,8 +46,10 @@ final class CutBackup {
     private final Cut cut;
     private final Timeline timeline;
     private final DeliveredEffects effects;
+    private final boolean holds;
 
-    CutBackup(ArchiveReader reader, Cut cut, DeliveredEffects effects) {
+    CutBackup(ArchiveReader reader, Cut cut, DeliveredEffects effects, boolean holds) {
+        this.holds = holds;
         this.reader = reader;
         this.cut = cut;
         this.timeline = cut.interval().timeline();
@@ -111,15 +114,17 @@ final class CutBackup {
             noteUnbuiltIndices(Objects.requireNonNull(replay.state().schema()));
             // The restore advances from here, so no index of the discarded log is used again.
             EntryId last = new EntryId(Math.max(index, reader.archive.highestIndex(timeline, log)), applied.term());
-            storesHold &= replay.state().members().featureLevel() >= 8;
-            held = false;
+            boolean stores = replay.state().rules().storesHold();
+            Set<HeldWork> hold = holds && stores ? HeldWork.ALL : Set.of();
+            storesHold &= stores;
+            held &= !hold.isEmpty() || replay.state().managed().hold.kinds().containsAll(HeldWork.ALL);
             BackupInfo info = NewBackupFile.write(
                     Staging.newFile(file),
                     group.group(),
                     group.groupId(),
                     last,
                     cut.time(),
-                    out -> replay.writeSnapshot(last, out));
+                    out -> replay.writeSnapshot(last, hold, out));
             listEffects(replay, group.group());
             return info;
         }

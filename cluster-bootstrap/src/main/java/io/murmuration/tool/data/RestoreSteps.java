@@ -142,7 +142,10 @@ record RestoreSteps(
     private Step review() {
         return new Step(
                 "review",
-                "Check the data, and review the held work:",
+                "Check the data, and review the held work"
+                        + (connection.containsAll(ANY_URL)
+                                ? ". Replace URL with the nodes' management ports, and add any credentials:"
+                                : ":"),
                 List.of(remote("timers", List.of()), remote("effects", List.of())));
     }
 

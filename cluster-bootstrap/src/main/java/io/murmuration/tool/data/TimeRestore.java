@@ -191,7 +191,7 @@ public final class TimeRestore {
     private Result write(ArchiveReader reader, @Nullable Instant time, Path file, Path list) throws IOException {
         Cut cut = cut(reader.archive, time);
         try (DeliveredEffects effects = new DeliveredEffects(list)) {
-            CutBackup backup = new CutBackup(reader, cut, effects);
+            CutBackup backup = new CutBackup(reader, cut, effects, isUndo);
             backup.writeTo(file);
             List<String> warnings = new ArrayList<>(backup.warnings);
             Interval listed = effects.addLaterIntervals(reader, cut.interval(), warnings);

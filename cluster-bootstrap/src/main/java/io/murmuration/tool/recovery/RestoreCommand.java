@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.storage.SuccessorRecords;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.persistence.OfflineStorage;
 import io.murmuration.sharding.backup.BackupManifest;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -256,6 +258,7 @@ public final class RestoreCommand implements Callable<Integer> {
         local().forEach(group -> report(group, written.addObject()));
         ArrayNode spread = result.putArray("services");
         services.forEach(service -> report(service, spread.addObject()));
+        reportHold(result);
         output.line(
                 "Start %s on %s. %s gets a new id and serves once %s restored and started.",
                 node,
@@ -275,6 +278,32 @@ public final class RestoreCommand implements Callable<Integer> {
         warnings.forEach(result.putArray("warnings")::add);
         warnings.forEach(warning -> output.progress("Warning: " + warning));
         output.document(result);
+    }
+
+    /** Judges all groups, so that every member prints the same advice. */
+    private void reportHold(ObjectNode result) {
+        List<String> placementGroups = services.stream()
+                .map(service -> service.backups()
+                        .get(service.manifest().shards())
+                        .info()
+                        .group())
+                .toList();
+        List<Set<HeldWork>> holds = groups.values().stream()
+                .map(Restored::backup)
+                .filter(backup -> !placementGroups.contains(backup.info().group()))
+                .map(BackupSource::held)
+                .toList();
+        boolean held = holds.stream().allMatch(work -> work.containsAll(HeldWork.ALL));
+        result.put("held", held);
+        if (!held) {
+            output.line("If the old cluster ran on after this backup, its timers fire again, and receivers cannot"
+                    + " recognize their effects. To review them first, start EVERY node with --hold"
+                    + " timers,effects,projections (the setting murmuration.hold).");
+        }
+        if (holds.stream().anyMatch(work -> !work.isEmpty())) {
+            output.line("The backup has a stored hold, so that work waits for murmuration release. After an undo, use"
+                    + " the command that it has printed, with --outcomes, so that no effect is delivered twice.");
+        }
     }
 
     private void report(Restored group, ObjectNode json) {

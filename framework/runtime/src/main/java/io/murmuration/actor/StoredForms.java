@@ -15,11 +15,13 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.pekko.PekkoInternals;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorSystem;
@@ -105,6 +107,11 @@ public final class StoredForms {
         } catch (MalformedException | IllegalArgumentException e) {
             throw new CodecException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** Decodes the work that a snapshot holds, from first bytes that {@link #snapshotHead} has accepted. */
+    public static Set<HeldWork> heldWork(ByteBuffer beginning) {
+        return SnapshotFormat.heldWork(new BinaryInput(TableEnvelope.fromHead(beginning)));
     }
 
     /**

@@ -7,14 +7,12 @@ import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableReader;
-import io.murmuration.machine.internal.HeldWork;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PushbackInputStream;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the snapshot in a checked backup file: its head, and then one row at a time. Not thread-safe. */
@@ -30,13 +28,6 @@ public final class BackupRows implements Closeable {
         int version = in.read();
         in.unread(version);
         hasTable = version == TableEnvelope.VERSION;
-    }
-
-    /** Returns the work that a group which is restored from a checked file starts with held. */
-    public static Set<HeldWork> heldIn(Path file) throws IOException {
-        try (BackupRows rows = new BackupRows(file)) {
-            return HeldWork.ofBits(rows.head().managed().held());
-        }
     }
 
     /** Whether the snapshot has entities or a feed. */

@@ -11,6 +11,7 @@ import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.machine.internal.HeldWork;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -154,6 +155,11 @@ public final class SnapshotFormat {
         }
         var unused = held(in.version(), in);
         return wellFormed(SnapshotFormat::headAfterVersion, in);
+    }
+
+    /** Reads only the stored hold, with which a snapshot begins. */
+    public static Set<HeldWork> heldWork(BinaryInput in) {
+        return HeldWork.ofBits(held(version(in), in));
     }
 
     private static int version(BinaryInput in) {
