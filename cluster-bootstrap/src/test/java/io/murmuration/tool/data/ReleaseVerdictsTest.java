@@ -154,10 +154,10 @@ final class ReleaseVerdictsTest extends DataFiles {
             PACIFIC
         }
 
-        record Set(Zone zone) implements Command<Void> {}
+        record Set(Zone zone, Optional<String> note) implements Command<Void> {}
     }
 
-    record SetIn(Zone zone) implements Command<Void> {}
+    record SetIn(Zone zone, Optional<String> note) implements Command<Void> {}
 
     private <C extends Command<Void>> StateMachine<?> keyedBy(Class<C> command, Function<C, String> key) {
         return Diaries.diaries()

@@ -1,6 +1,8 @@
 package io.murmuration.codec;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.codec.cbor.InstanceFields;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
@@ -22,17 +24,18 @@ import org.jspecify.annotations.Nullable;
  * so it depends neither on the JDK nor on the defaults that a version of Jackson adds to an annotation.
  *
  * @param nameOf the stored name of a class
+ * @param mapper the one that writes stored values
  */
-record AnnotationDigest(Function<Class<?>, String> nameOf) {
+record AnnotationDigest(Function<Class<?>, String> nameOf, ObjectMapper mapper) {
 
-    /** Returns null for a type without annotations. An annotated enum may be stored by the order of its constants. */
+    /** Returns null for a type without annotations. An annotated enum may be stored by codes or by its order. */
     @Nullable
     String of(Class<?> type) {
         Set<String> texts = new TreeSet<>();
         addFrom(type, texts);
         if (!texts.isEmpty() && type.isEnum()) {
             texts.add(Stream.of(type.getEnumConstants())
-                    .map(constant -> ((Enum<?>) constant).name())
+                    .map(constant -> ((Enum<?>) constant).name() + mapper.valueToTree(constant))
                     .toList()
                     .toString());
         }
@@ -59,9 +62,14 @@ record AnnotationDigest(Function<Class<?>, String> nameOf) {
     }
 
     private void add(String place, AnnotatedElement element, Set<String> texts) {
-        Stream.of(element.getDeclaredAnnotations())
-                .filter(each -> each.annotationType().isAnnotationPresent(JacksonAnnotation.class))
-                .forEach(each -> texts.add(place + textOf(each)));
+        for (Annotation each : element.getDeclaredAnnotations()) {
+            Class<? extends Annotation> type = each.annotationType();
+            if (type.isAnnotationPresent(JacksonAnnotationsInside.class) && texts.add(place + textOf(each))) {
+                add(place, type, texts);
+            } else if (type.isAnnotationPresent(JacksonAnnotation.class)) {
+                texts.add(place + textOf(each));
+            }
+        }
     }
 
     private String textOf(@Nullable Object value) {

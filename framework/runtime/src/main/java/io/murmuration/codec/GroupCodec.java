@@ -214,6 +214,8 @@ public class GroupCodec implements Codec {
             }
             if (EntityState.in(group.machine().initial()) != null) {
                 codec.releaseFacts = ReleaseFacts.of(group.machine(), codec).text();
+                // This begins to compute it, because the next deployment may replace the files under this process.
+                var unused = codec.releaseDigest();
             }
             return codec;
         });
@@ -475,7 +477,7 @@ public class GroupCodec implements Codec {
 
     @Override
     public Map<String, String> annotationHashes() {
-        AnnotationDigest digest = new AnnotationDigest(this::storedName);
+        AnnotationDigest digest = new AnnotationDigest(this::storedName, cbor.mapper());
         Map<String, String> hashes = new HashMap<>();
         for (Class<?> type : typeShapes.described()) {
             hashes.computeIfAbsent(storedName(type), any -> ReleaseFacts.attempt(() -> digest.of(type)));

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -105,7 +106,7 @@ public final class SampleCommand {
             try {
                 return declared.hasRawClass(Currency.class) ? Currency.getInstance("EUR") : of(declared);
             } catch (NoSample unsupported) {
-                return null;
+                return declared.hasRawClass(Optional.class) ? Optional.empty() : null;
             }
         }
 

@@ -89,7 +89,8 @@ class SampleValues {
             return array;
         }
         if (raw == Optional.class) {
-            return recurs(type.getContentType()) ? Optional.empty() : Optional.of(of(type.getContentType()));
+            JavaType content = type.containedTypeOrUnknown(0);
+            return recurs(content) ? Optional.empty() : Optional.of(of(content));
         }
         if (type.isMapLikeType()) {
             return map(type);

@@ -24,6 +24,7 @@ import io.murmuration.machine.spi.EntitySchema;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.StateWrapper;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -231,6 +232,13 @@ final class MeaningChanges {
                             ? "as in 0.5.0 and earlier"
                             : "because there are too many or none could be built")
                     + ". A changed key function therefore shows only in a pending timer, or with --replay.");
+        } else {
+            List<String> unsampled = new ArrayList<>(before.about(Topic.COMMAND).keySet());
+            unsampled.removeAll(before.about(Topic.KEY).keySet());
+            if (!unsampled.isEmpty()) {
+                report.skipped("No sample could be built of " + Printable.of(String.join(", ", unsampled), 300)
+                        + ". Make sure that the keys of these commands are unchanged.");
+            }
         }
     }
 

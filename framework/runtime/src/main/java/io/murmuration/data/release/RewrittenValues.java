@@ -14,9 +14,9 @@ import io.murmuration.core.model.Encoded;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,11 +40,14 @@ final class RewrittenValues {
             return null;
         }
         try {
-            Set<String> kept = new HashSet<>(scalarsOf(again));
-            return scalarsOf(stored).stream()
-                    .filter(scalar -> !kept.contains(scalar) && !hasFormerName(scalar, codec))
-                    .findFirst()
-                    .orElse(null);
+            Map<String, Integer> kept = new HashMap<>();
+            scalarsOf(again).forEach(scalar -> kept.merge(scalar, 1, Integer::sum));
+            for (String scalar : scalarsOf(stored)) {
+                if (kept.merge(scalar, -1, Integer::sum) < 0 && !hasFormerName(scalar, codec)) {
+                    return scalar;
+                }
+            }
+            return null;
         } catch (IOException customFormat) {
             return null;
         }
