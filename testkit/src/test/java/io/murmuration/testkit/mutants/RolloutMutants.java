@@ -44,6 +44,24 @@ final class RolloutMutants {
                         .patch(GUARD, "defer(request.voters().readers());", "")
                         .caughtByUnitTest("io.murmuration.testkit.sim.node.UnreadableEntitiesTest#"
                                 + "aLeaderLeavesWhatItCannotReadToAnotherVoterBeforeItsScanHasEnded"),
+                Mutant.of("any other code is a majority", SOURCE, "a looser canary stores what the others cannot read")
+                        .patch(
+                                "core/log/MemberReleases.java",
+                                "? majority.contains(peer.node())",
+                                "? hasOtherCode(peer)")
+                        .caughtByUnitTest(BAD + "theMajorityDoesNotGiveWayToACanaryWithALooserCommand"),
+                Mutant.of("leader keeps what it cannot decode", SOURCE, "a canary refuses the others' commands")
+                        .patch("core/log/Rollout.java", "decoders.isEmpty() || !mayDefer(now)", "true")
+                        .caughtByUnitTest(BAD + "aCanaryWithAStricterCommandGivesWayToTheMajority"),
+                Mutant.of("leader without a class stays", SOURCE, "a canary fails all commands")
+                        .patch(GUARD, "defer(request.voters().majority());", "")
+                        .caughtByUnitTest(BAD + "aCanaryThatLacksAClassGivesWayToTheMajority"),
+                Mutant.of("canary records its facts", SOURCE, "check-release approves the bad release")
+                        .patch(GUARD, " || own.type().equals(DeclaredSchema.FACTS)", "")
+                        .caughtByUnitTest(BAD + "theFactsOfAReleaseAreRecordedOnceAllVotersHaveIt"),
+                Mutant.of("leader gives way to a canary without the feed", SOURCE, "the feed lacks events")
+                        .patch(GUARD, "return feed != null", "return false && feed != null")
+                        .caughtByUnitTest(BAD + "aLeaderKeepsPublishingBesideACanaryWithoutTheFeed"),
                 Mutant.of("new kind moves no leadership", SOURCE, "its callers are refused until the rollout ends")
                         .patch(GUARD, "StoredRelations.isKind(cause.relation())", "false")
                         .caughtByUnitTest(BAD + "aFoldThatCallsANewKindIsLeftToAnOldVoter"));
@@ -73,7 +91,7 @@ final class RolloutMutants {
                         .patch("core/log/LearnerReleaseCheck.java", "answer.sequence() >=", "Long.MAX_VALUE >=")
                         .caughtByUnitTest(SCENARIOS + "aLearnersCheckDoesNotCoverLaterResults"),
                 Mutant.of("node forgets that it has given way", SOURCE, "the leadership moves back and forth")
-                        .patch("core/log/Rollout.java", "state.yieldTo(releases.releaseOf(to));", "")
+                        .patch("core/log/Rollout.java", "ifPresent(state::yieldTo)", "ifPresent(any -> {})")
                         .caughtByUnitTest(
                                 SCENARIOS + "neitherAPriorityNorARequestReturnsTheLeadershipBeforeTheRolloutEnds"));
     }

@@ -28,6 +28,7 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
     private static final String UNREADABLE = "unreadable";
     private static final String INDICES_LACKED = "indices-lacked";
     private static final String OTHER_FACTS = "other-facts";
+    private static final String CODE = "code";
 
     private static final String DISK = "disk";
     private static final String LEVEL = "feature-level=";
@@ -85,7 +86,8 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
                 settings.containsKey(UNADOPTED) ? ReleaseFit.Adoption.NOT_ADOPTED : ReleaseFit.Adoption.UNKNOWN,
                 settings.containsKey(UNREADABLE),
                 lacked.matches("[0-9]{1,9}") ? Integer.parseInt(lacked) : 0,
-                settings.containsKey(OTHER_FACTS));
+                settings.containsKey(OTHER_FACTS),
+                settings.getOrDefault(CODE, ""));
     }
 
     /** Adds what a member has learned about its release. {@code yieldsTo} may be empty. */
@@ -93,6 +95,8 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
         Map<String, String> all = new HashMap<>(settings);
         all.put(YIELDS, yieldsTo);
         all.remove(YIELDS, "");
+        all.put(CODE, fit.code());
+        all.remove(CODE, "");
         if (fit.isUnadopted()) {
             all.put(UNADOPTED, "");
         }

@@ -255,8 +255,7 @@ final class Leader {
             if (!isActive(command) || losesCaller(each)) {
                 inactive.add(each.sequence());
             } else if (!isKnown(command, now)) {
-                if (SystemCommand.of(command) == null
-                        && rollout.leavesToOthers(node, KeyedCommand.commandOf(command), now)) {
+                if (SystemCommand.of(command) == null && rollout.leavesToOthers(KeyedCommand.commandOf(command), now)) {
                     return null;
                 }
                 (SystemCommand.of(command) == null ? unknown : inactive).add(each.sequence());
@@ -269,7 +268,10 @@ final class Leader {
             refuse(
                     node,
                     Refused.forTypes(
-                            message.gatewayId(), message.batch(), unknown, versions.areMixed(state.members())));
+                            message.gatewayId(),
+                            message.batch(),
+                            unknown,
+                            versions.areMixed(state.members()) || releases.codeDiffers()));
         }
         if (!inactive.isEmpty()) {
             refuse(

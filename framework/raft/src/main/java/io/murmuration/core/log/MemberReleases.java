@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which members a leader must write for, from what they have announced. A voter that serves is protected, and
@@ -78,7 +79,10 @@ final class MemberReleases {
     /** Whether a member has given way to this node's release. */
     boolean yields(Peer member) {
         Release release = releases.get(member);
-        return release != null && release.yieldsTo().equals(own);
+        return release != null
+                && !release.yieldsTo().isEmpty()
+                && (release.yieldsTo().equals(own)
+                        || release.yieldsTo().equals(state.fit().code()));
     }
 
     private ReleaseFit fitOf(Peer member) {
@@ -104,6 +108,7 @@ final class MemberReleases {
             if (!isSelf(peer)
                     && (release == null
                             || !release.id().equals(own)
+                            || (hasOtherCode(peer) && !majority(now).isEmpty())
                             || release.fit().unreadable()
                             || release.fit().indicesLacked() > 0
                             || !replication.answers(peer, now))) {
@@ -142,25 +147,58 @@ final class MemberReleases {
 
     /**
      * The voters that should lead if this node cannot decode a command. A release that is not adopted leaves it to the
-     * one that is. Between releases with the same types, only the sender is known to accept the value.
+     * one that is. Between releases with the same types, the {@link #majority} decides what is valid.
      */
-    List<String> decoders(String sender, long now) {
+    List<String> decoders(long now) {
+        List<String> majority = majority(now);
         return otherVoters().stream()
-                .filter(peer -> hasAnnounced(peer) && replication.answers(peer, now) && !stalled.contains(peer))
-                .filter(peer -> !readsLess(peer))
+                .filter(peer -> mayTakeOver(peer, now))
                 .filter(peer -> releaseOf(peer).equals(own)
-                        ? peer.node().equals(sender)
+                        ? majority.contains(peer.node())
                         : state.fit().isUnadopted() && !fitOf(peer).isUnadopted())
                 .map(Peer::node)
                 .toList();
     }
 
-    /** Whether this node, once it has given way to a voter, should not lead again while that release runs. */
-    boolean shouldYieldTo(Peer voter) {
-        return lacksTypes(voter)
+    private boolean mayTakeOver(Peer voter, long now) {
+        return hasAnnounced(voter) && replication.answers(voter, now) && !stalled.contains(voter) && !readsLess(voter);
+    }
+
+    /** The voters that are a quorum with the same code, if that is not this node's. */
+    private List<String> majority(long now) {
+        return otherVoters().stream()
+                .filter(peer -> hasOtherCode(peer) && mayTakeOver(peer, now))
+                .filter(peer -> Quorum.reached(
+                        state.members(),
+                        other -> fitOf(other).code().equals(fitOf(peer).code())))
+                .map(Peer::node)
+                .toList();
+    }
+
+    private boolean hasOtherCode(Peer member) {
+        String code = fitOf(member).code();
+        return !code.isEmpty()
+                && !state.fit().code().isEmpty()
+                && !code.equals(state.fit().code());
+    }
+
+    /** Whether any member is known to run other code than this node. */
+    boolean codeDiffers() {
+        return state.members().everyone().anyMatch(this::hasOtherCode);
+    }
+
+    /** What this node, once it has given way to a voter, should leave the leadership to from then on, or null. */
+    @Nullable
+    String toYieldTo(Peer voter) {
+        if (lacksTypes(voter)
                 || (state.fit().isUnadopted()
                         && hasAnnounced(voter)
-                        && !releaseOf(voter).equals(own));
+                        && !releaseOf(voter).equals(own))) {
+            return releaseOf(voter);
+        }
+        return hasOtherCode(voter) && Quorum.reached(state.members(), this::hasOtherCode)
+                ? fitOf(voter).code()
+                : null;
     }
 
     /** The voters that would keep the leadership if this node gave way for a value that it cannot read. */
@@ -239,7 +277,8 @@ final class MemberReleases {
                         .map(Peer::node)
                         .toList(),
                 others.stream().anyMatch(peer -> !fitOf(peer).unreadable()),
-                keepers);
+                keepers,
+                majority(now));
     }
 
     private VoterTypes.Voter describe(Peer voter, List<Peer> running) {

@@ -8,6 +8,7 @@ import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.admin.AdminResponse;
 import io.murmuration.core.model.time.Deadline;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,13 +107,11 @@ final class Rollout {
     }
 
     /** Leaves a command that this node cannot decode to a voter that may. Returns whether its sender should retry. */
-    boolean leavesToOthers(String sender, Encoded command, long now) {
+    boolean leavesToOthers(Encoded command, long now) {
         if (!state.folded().logsResults() || state.settings().knows().test(command)) {
             return false;
         }
-        // A voter with the same types would not know another one either, although a client on its node has sent it.
-        List<String> decoders =
-                releases.decoders(state.settings().types().contains(command.manifest()) ? sender : "", now);
+        List<String> decoders = releases.decoders(now);
         if (decoders.isEmpty() || !mayDefer(now)) {
             return false;
         }
@@ -140,8 +139,8 @@ final class Rollout {
 
     /** Election has chosen the target of a transfer. */
     void chosen(Peer to) {
-        if (heldSince != Deadline.NEVER && successors.contains(to.node()) && releases.shouldYieldTo(to)) {
-            state.yieldTo(releases.releaseOf(to));
+        if (heldSince != Deadline.NEVER && successors.contains(to.node())) {
+            Optional.ofNullable(releases.toYieldTo(to)).ifPresent(state::yieldTo);
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.Set;
  * @param readers the voters that should lead if this node cannot read a stored value
  * @param othersMayRead whether any other voter, running or not, has not reported such a value itself
  * @param indicesLacked the voters that could lead instead of this node, and how many indices each cannot maintain
+ * @param majority the voters that are a quorum with the same code, if that is not the leader's
  */
 public record VoterTypes(
         List<Voter> differing,
@@ -25,7 +26,8 @@ public record VoterTypes(
         boolean uniform,
         List<String> readers,
         boolean othersMayRead,
-        Map<String, Integer> indicesLacked) {
+        Map<String, Integer> indicesLacked,
+        List<String> majority) {
 
     /** Describes voters that maintain no more indices than the leader. */
     public VoterTypes(
@@ -36,7 +38,7 @@ public record VoterTypes(
             boolean uniform,
             List<String> readers,
             boolean othersMayRead) {
-        this(differing, silent, incomplete, mayDefer, uniform, readers, othersMayRead, Map.of());
+        this(differing, silent, incomplete, mayDefer, uniform, readers, othersMayRead, Map.of(), List.of());
     }
 
     /** Describes voters that have no types of their own, and read no more stored values than the leader. */

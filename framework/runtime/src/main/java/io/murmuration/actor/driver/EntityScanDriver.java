@@ -252,11 +252,15 @@ final class EntityScanDriver {
                 : Objects.requireNonNull(core.appliedState().schema()).indicesLacked();
         boolean otherFacts = adoption != Adoption.UNKNOWN
                 && Objects.requireNonNull(core.appliedState().schema()).hasOtherFacts();
+        String code = adoption != Adoption.UNKNOWN && reported.code().isEmpty()
+                ? core.blueprint().codec().releaseDigest()
+                : reported.code();
         if (unreadable != reported.unreadable()
+                || !code.equals(reported.code())
                 || otherFacts != reported.otherFacts()
                 || adoption != reported.adoption()
                 || lacked != reported.indicesLacked()) {
-            reported = new ReleaseFit(adoption, unreadable, lacked, otherFacts);
+            reported = new ReleaseFit(adoption, unreadable, lacked, otherFacts, code);
             host.toLog(new LogMessage.ReleaseIs(reported));
         }
     }

@@ -485,8 +485,8 @@ class StoredSchemaTest {
     void aWriteThatMissesItsOldEntryIsLeftToAVoterThatMatches() {
         start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 300);
         deploy(teams(MEMBERS).index(LOWER));
-        VoterTypes voters =
-                new VoterTypes(List.of(), List.of(), false, true, true, List.of(), false, Map.of("n2", 1, "n3", 0));
+        VoterTypes voters = new VoterTypes(
+                List.of(), List.of(), false, true, true, List.of(), false, Map.of("n2", 1, "n3", 0), List.of());
         Payload write = new Payload.Proposed(1, 999, 999, leader.codec.encode(new Join("team", "id10007", "Ann")));
 
         assertThat(leader.dryRun(write, voters).successors()).containsExactly("n3");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.actor.LogMessage;
+import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.ReleaseFit;
 import io.murmuration.machine.Applied;
@@ -11,9 +12,11 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.EntityBuilder;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.TableProfile;
+import io.murmuration.testkit.sim.scenario.MixedReleases.Code;
 import io.murmuration.testkit.sim.scenario.MixedReleases.Release;
 import io.murmuration.testkit.sim.scenario.MixedReleases.Typed;
 import java.time.Duration;
@@ -163,6 +166,102 @@ final class BadReleaseTest {
 
         assertThat(countOf("a")).isEqualTo(new Count(1, "Count"));
         assertLeadershipRests();
+    }
+
+    /** Starts two releases with the same types and other code, the second one on the first node. */
+    private void beginCanary(Release adopted, Code old, Release canary, Code next) {
+        begin(adopted, canary);
+        group.codes.put(adopted, old);
+        group.codes.put(canary, next);
+        deploy(adopted, first, second, third);
+        add("a");
+        deploy(canary, first);
+    }
+
+    @Test
+    void aCanaryWithAStricterCommandGivesWayToTheMajority() {
+        beginCanary(
+                release("Count", "Tick", "Sent"),
+                new Code("1", "", ""),
+                release("Count", "Tick", "Sent"),
+                new Code("2", "", "Sent"));
+        assertThat(group.transferTo(first).failure).isNull();
+
+        assertThat(group.ask(second, new Tick("a", "Sent")).failure).isNull();
+
+        assertThat(group.transferTo(first).failure).isNotNull();
+        assertLeadershipRests();
+    }
+
+    @Test
+    void theMajorityDoesNotGiveWayToACanaryWithALooserCommand() {
+        beginCanary(
+                release("Count", "Tick", "Loose"), new Code("1", "", "Loose"),
+                release("Count", "Tick", "Loose"), new Code("2", "", ""));
+        assertThat(group.transferTo(second).failure).isNull();
+
+        assertThat(group.ask(first, new Tick("a", "Loose")).failure).isInstanceOf(NotAppliedException.Overloaded.class);
+
+        assertThat(group.leader()).isSameAs(second);
+    }
+
+    @Test
+    void aCanaryThatLacksAClassGivesWayToTheMajority() {
+        StateMachine<?> broken = counts("Count", "Tick")
+                .rejectingOnException()
+                .on(Add.class, (count, add, meta) -> {
+                    throw new NoClassDefFoundError("Helper");
+                })
+                .build();
+        beginCanary(
+                GOOD,
+                new Code("1", "", ""),
+                new Release(broken, GOOD.types(), GOOD.fingerprint(), ""),
+                new Code("2", "", ""));
+        assertThat(group.transferTo(first).failure).isNull();
+
+        assertThat(group.ask(second, new Add("a")).failure).isNull();
+
+        assertThat(countOf("a")).isEqualTo(new Count(2, "Count"));
+    }
+
+    @Test
+    void theFactsOfAReleaseAreRecordedOnceAllVotersHaveIt() {
+        Release next = release("Count", "Tick");
+        beginCanary(GOOD, new Code("1", "old", ""), next, new Code("2", "new", ""));
+        assertThat(group.transferTo(first).failure).isNull();
+        add("a");
+        assertThat(recordedFacts()).isEqualTo("old");
+
+        deploy(next, second, third);
+        add("a");
+
+        assertThat(recordedFacts()).isEqualTo("new");
+    }
+
+    private String recordedFacts() {
+        return StoredSchema.read(group.leader().machine().appliedState().table())
+                .history()
+                .adopted()
+                .get(DeclaredSchema.FACTS)
+                .shape();
+    }
+
+    record Added(String type) implements Typed {}
+
+    @Test
+    void aLeaderKeepsPublishingBesideACanaryWithoutTheFeed() {
+        StateMachine<?> publishing = counts("Count", "Tick")
+                .publishing(Added.class, Duration.ofDays(1), 1 << 20)
+                .on(Add.class, (count, add, meta) -> Applied.of(count, 0).publish(new Added("Added")))
+                .build();
+        begin(new Release(publishing, Set.of(BASE, "Count", "Tick", "Added"), GOOD.fingerprint(), ""), GOOD);
+        deploy(GOOD, first);
+        assertThat(group.transferTo(second).failure).isNull();
+
+        add("a");
+
+        assertThat(group.leader()).isSameAs(second);
     }
 
     @Test

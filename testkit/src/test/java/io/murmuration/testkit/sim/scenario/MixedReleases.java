@@ -37,6 +37,7 @@ import io.murmuration.testkit.sim.profile.FaultProfile;
 import io.murmuration.testkit.sim.profile.NodeLimits;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -70,6 +71,9 @@ final class MixedReleases extends EngineGroup {
     /** Whether a node fails to decode the types that it lacks, from its next start on. */
     boolean strict;
 
+    /** The releases that announce a digest of their code, from their next start on. */
+    final IdentityHashMap<Release, Code> codes = new IdentityHashMap<>();
+
     /** Runs when a learner has checked its release. Its answer then takes a fifth of an election timeout. */
     Runnable onChecked = () -> {};
 
@@ -99,7 +103,27 @@ final class MixedReleases extends EngineGroup {
         }
     }
 
-    private record ReleaseCodec(Codec shared, Release release, boolean strict) implements Codec {
+    /** What the types of a release do not show. {@code rejected} is a type that its constructors do not accept. */
+    record Code(String digest, String facts, String rejected) {
+        static final Code UNKNOWN = new Code("", "", "");
+    }
+
+    private record ReleaseCodec(Codec shared, Release release, boolean strict, Code code) implements Codec {
+        @Override
+        public String releaseDigest() {
+            return code.digest();
+        }
+
+        @Override
+        public String releaseFacts() {
+            return code.facts();
+        }
+
+        @Override
+        public String storedName(Class<?> type) {
+            return type.getSimpleName();
+        }
+
         @Override
         public Encoded encode(Object value) {
             return shared.encode(value);
@@ -108,7 +132,10 @@ final class MixedReleases extends EngineGroup {
         @Override
         public Object decode(Encoded encoded) {
             Object value = shared.decode(encoded);
-            if (strict && value instanceof Typed typed && !release.types().contains(typed.type())) {
+            if (strict
+                    && value instanceof Typed typed
+                    && (!release.types().contains(typed.type())
+                            || code.rejected().equals(typed.type()))) {
                 throw new CodecException("The type " + typed.type() + " is unknown.", null);
             }
             return value;
@@ -280,7 +307,8 @@ final class MixedReleases extends EngineGroup {
 
     @Override
     public Codec codec(SimNode node) {
-        return new ReleaseCodec(group().codec(), deployed.get(node), strict);
+        return new ReleaseCodec(
+                group().codec(), deployed.get(node), strict, codes.getOrDefault(deployed.get(node), Code.UNKNOWN));
     }
 
     @Override

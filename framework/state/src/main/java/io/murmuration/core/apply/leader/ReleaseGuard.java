@@ -116,6 +116,9 @@ record ReleaseGuard(AppliedState<?> state, DryRun request, BiPredicate<String, S
             defer(request.voters().readers());
             return request.voters().othersMayRead() ? unreadableHere(refusal) : refusal;
         }
+        if (refusal.thrown() instanceof LinkageError && state.logsResults()) {
+            defer(request.voters().majority()); // This release was packaged wrongly.
+        }
         if (refusal.thrown() != null
                 && refusal.thrown().getCause() instanceof IndexNotReady cause
                 && !cause.relation().isEmpty()

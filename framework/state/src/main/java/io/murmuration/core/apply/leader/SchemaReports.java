@@ -44,10 +44,6 @@ final class SchemaReports {
         this.schema = schema;
         this.port = port;
         this.awaitsService = state.blueprint().machine().initial() instanceof DropControl.Gated;
-        if (!schema.kinds().indexIds().isEmpty()) {
-            // Its computation begins now, because the next deployment may replace the files under this process.
-            var unused = state.blueprint().codec().releaseDigest();
-        }
     }
 
     void receive(Peer from, SchemaReport report, long now) {
