@@ -148,7 +148,7 @@ public sealed interface LogMessage
     record ArchiveSlice(UUID groupId, ArchiveReads.Slice slice) {}
 
     /** From an archiver, through the Gateway: keep the entries after an index. */
-    record PinForArchive(String timeline, long index, long intervalNanos) implements Local, GatewayMessage {}
+    record PinForArchive(String archiver, long index, long intervalNanos) implements Local, GatewayMessage {}
 
     /** Answers {@link GatewayMessage.CompareStates}. */
     record Compared(long number, HashCollector.Result result) implements Local {}

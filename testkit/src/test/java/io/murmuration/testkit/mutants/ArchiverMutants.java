@@ -28,6 +28,12 @@ final class ArchiverMutants {
                 Mutant.of("pin lost in a compaction", SOURCE, "a later restart can cause a gap")
                         .patch("core/log/MetadataWrites.java", "return unpinned ?", "return true ?")
                         .caughtByUnitTest(LOG + "aPinOutlastsTheDeletionOfItsFirstRecord"),
+                Mutant.of("any archiver releases a stored pin", SOURCE, "a restart causes a gap in another archive")
+                        .patch(
+                                "core/log/ArchivePins.java",
+                                "pins.remove(archiver) != null;",
+                                "pins.remove(archiver) != null; pins.remove(UNNAMED);")
+                        .caughtByUnitTest(LOG + "belowLevel8TheStoredPinNamesNoArchiverAndLastsForItsLease"),
                 Mutant.of("uncommitted entries are archived", SOURCE, "a restore has commands that never applied")
                         .patch(
                                 "core/log/ArchiveReads.java",

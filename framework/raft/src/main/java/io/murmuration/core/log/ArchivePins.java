@@ -1,14 +1,16 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.StoreRecord.PinNoted;
 import io.murmuration.core.model.time.Deadline;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
  * Keeps the entries that an archiver has not stored yet. A pin gives way before it could fill the disk or the heap, and
- * the archiver then finds a gap. The journal has their sum as one pin, which stands in for them after a restart. Not
- * thread-safe.
+ * the archiver then finds a gap. Only its own archiver moves or releases a pin, also after a restart. Not thread-safe.
  */
 final class ArchivePins {
     /** How long a pin lasts without being renewed. */
@@ -20,14 +22,14 @@ final class ArchivePins {
     /** A further pin replaces the one that was renewed longest ago. */
     static final int PINS_MAX = 8;
 
-    /** The key of the recovered pin, which is no timeline's id. */
-    private static final String RECOVERED = "";
+    /** The key of a recovered sum of pins. It may stand for any archivers, so none of them can release it. */
+    private static final String UNNAMED = "";
 
     private record Pin(long index, long renewedAt, long graceNanos) {}
 
     private final LogState state;
 
-    /** By timeline, in the order of their renewal. */
+    /** By archiver, in the order of their renewal. */
     private final Map<String, Pin> pins = new LinkedHashMap<>();
 
     private long equalDiskShare = Long.MAX_VALUE;
@@ -45,22 +47,31 @@ final class ArchivePins {
         this.recovered = recovered;
     }
 
-    /** Starts the lease of the recovered pin, unless that has happened. */
+    /** Starts the leases of the recovered pins, unless that has happened. */
     void start(long now) {
         if (!recovered.equals(PinNoted.NONE)) {
-            long index = Math.max(recovered.index(), state.tail().base().index());
-            pins.put(RECOVERED, new Pin(index, now, recovered.graceNanos()));
+            List<PinNoted.Pin> stored = recovered.each().isEmpty()
+                    ? List.of(new PinNoted.Pin(UNNAMED, recovered.index(), recovered.graceNanos()))
+                    : recovered.each();
+            for (PinNoted.Pin pin : stored) {
+                long index = Math.max(pin.index(), state.tail().base().index());
+                pins.put(pin.archiver(), new Pin(index, now, pin.graceNanos()));
+            }
             recovered = PinNoted.NONE;
         }
     }
 
-    /** One pin that keeps what all of them do. */
+    /** The record for the journal. 0.5.0 reads only the sum of the pins. */
     PinNoted combined() {
-        return pins.isEmpty()
-                ? recovered
-                : new PinNoted(
-                        lowest(),
-                        pins.values().stream().mapToLong(Pin::graceNanos).max().orElseThrow());
+        if (pins.isEmpty()) {
+            return recovered;
+        }
+        List<PinNoted.Pin> each = new ArrayList<>();
+        if (state.members().featureLevel() >= FeatureLevel.BOUNDED_REPLIES) {
+            pins.forEach((archiver, pin) -> each.add(new PinNoted.Pin(archiver, pin.index(), pin.graceNanos())));
+        }
+        long grace = pins.values().stream().mapToLong(Pin::graceNanos).max().orElseThrow();
+        return new PinNoted(lowest(), grace, List.copyOf(each));
     }
 
     /** Sets what this log may hold without taking from the share of another. */
@@ -69,17 +80,17 @@ final class ArchivePins {
     }
 
     /** Keeps the entries after an index. {@link Long#MAX_VALUE} releases the pin. */
-    void renew(String timeline, long index, long intervalNanos, long now) {
+    void renew(String archiver, long index, long intervalNanos, long now) {
         start(now);
-        pins.remove(RECOVERED);
-        pins.remove(timeline);
+        // A restarted replica learns only later that it has entities.
+        boolean known = pins.remove(archiver) != null;
         if (index != Long.MAX_VALUE
                 && index >= state.tail().base().index()
-                && state.folded().logsResults()) {
+                && (known || state.folded().logsResults())) {
             if (pins.size() == PINS_MAX) {
                 pins.remove(pins.keySet().iterator().next());
             }
-            pins.put(timeline, new Pin(index, now, GRACE_NANOS + 2 * intervalNanos));
+            pins.put(archiver, new Pin(index, now, GRACE_NANOS + 2 * intervalNanos));
         }
     }
 

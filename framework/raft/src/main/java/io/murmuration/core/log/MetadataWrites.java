@@ -76,8 +76,7 @@ final class MetadataWrites {
     }
 
     private boolean hasPinChanged() {
-        StoreRecord.PinNoted pin = state.archivePins().combined();
-        return pin.graceNanos() != storedPin.graceNanos() || pin.index() < storedPin.index();
+        return state.archivePins().combined().differsInMoreThanProgress(storedPin);
     }
 
     private StoreRecord pinRecord() {

@@ -349,8 +349,8 @@ public final class ReplicatedLog {
     }
 
     /** Keeps the entries after an index for an archiver, within the limits of {@link ArchivePins}. */
-    public List<Effect> pinForArchive(String timeline, long index, long intervalNanos, long now) {
-        state.archivePins().renew(timeline, index, intervalNanos, now);
+    public List<Effect> pinForArchive(String archiver, long index, long intervalNanos, long now) {
+        state.archivePins().renew(archiver, index, intervalNanos, now);
         if (index == Long.MAX_VALUE || state.prefix().holdsObsolete()) {
             state.memoryPolicy().trim(pin(now), state.settings().tailBytesMax(), advancing(now), now);
         }

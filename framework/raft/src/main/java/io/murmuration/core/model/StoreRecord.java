@@ -155,11 +155,34 @@ public sealed interface StoreRecord {
      *
      * @param index they may lack the entries after this one
      * @param graceNanos how long a purge waits for them
+     * @param each the pins that these two values sum up; empty below {@link FeatureLevel#BOUNDED_REPLIES}
      * @since 0.5.0
      */
-    record PinNoted(long index, long graceNanos) implements StoreRecord {
+    record PinNoted(long index, long graceNanos, List<Pin> each) implements StoreRecord {
         /** No archiver needs any entry. */
         public static final PinNoted NONE = new PinNoted(0, 0);
+
+        /** What one archiver needs. */
+        public record Pin(String archiver, long index, long graceNanos) {}
+
+        public PinNoted(long index, long graceNanos) {
+            this(index, graceNanos, List.of());
+        }
+
+        /** Whether a pin has begun, ended or moved back since an earlier record. */
+        public boolean differsInMoreThanProgress(PinNoted earlier) {
+            return graceNanos != earlier.graceNanos
+                    || index < earlier.index
+                    || each.size() != earlier.each.size()
+                    || !each.stream().allMatch(earlier::covers);
+        }
+
+        private boolean covers(Pin later) {
+            return each.stream()
+                    .anyMatch(pin -> pin.archiver.equals(later.archiver)
+                            && pin.graceNanos == later.graceNanos
+                            && pin.index <= later.index);
+        }
     }
 
     /**

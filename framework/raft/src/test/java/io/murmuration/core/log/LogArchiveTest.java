@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.StoreRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,10 +18,15 @@ class LogArchiveTest {
     private static final long INTERVAL = 1_000_000_000;
     private static final long GRACE = ArchivePins.GRACE_NANOS + 2 * INTERVAL;
 
-    private final JournaledLog rig = new JournaledLog(FeatureLevel.LOGGED_RESULTS);
-    private final long start;
+    private JournaledLog rig;
+    private long start;
 
     LogArchiveTest() {
+        begin(FeatureLevel.BOUNDED_REPLIES);
+    }
+
+    private void begin(int level) {
+        rig = new JournaledLog(level);
         rig.write(1, BYTES);
         rig.log.holdEntities(false);
         start = rig.log.commit();
@@ -188,6 +194,42 @@ class LogArchiveTest {
 
         pin(snapshot);
         assertThat(base()).isEqualTo(snapshot);
+    }
+
+    @ParameterizedTest(name = "released: {0}")
+    @ValueSource(booleans = {true, false})
+    void anArchiverMovesOnlyItsOwnPinAfterARestart(boolean released) {
+        long snapshot = restartWithTwoArchivers();
+        rig.perform(rig.log.pinForArchive("slow", start + 2, INTERVAL, rig.now));
+        pin(released ? Long.MAX_VALUE : snapshot);
+        rig.snapshot(1);
+        assertThat(base()).isEqualTo(start + 2);
+
+        rig.perform(rig.log.pinForArchive("slow", Long.MAX_VALUE, INTERVAL, rig.now));
+        assertThat(base()).isEqualTo(snapshot);
+    }
+
+    @Test
+    void belowLevel8TheStoredPinNamesNoArchiverAndLastsForItsLease() {
+        begin(FeatureLevel.LOGGED_RESULTS);
+        long snapshot = restartWithTwoArchivers();
+        rig.log.holdEntities(false);
+        pin(Long.MAX_VALUE);
+        assertThat(base()).isEqualTo(start);
+        assertThat(Logs.one(rig.log.pinForArchive("third", start, 2 * INTERVAL, rig.now), Effect.Write.class)
+                        .record())
+                .isEqualTo(new StoreRecord.PinNoted(start, GRACE + 2 * INTERVAL));
+
+        pass(ArchivePins.LEASE_NANOS);
+        assertThat(base()).isEqualTo(snapshot);
+    }
+
+    private long restartWithTwoArchivers() {
+        pin(start);
+        rig.write(10, BYTES);
+        rig.perform(rig.log.pinForArchive("slow", start + 2, INTERVAL, rig.now));
+        restart();
+        return rig.snapshot(1);
     }
 
     @Test

@@ -270,7 +270,7 @@ public final class LogDriver {
                     m.large(),
                     slice -> m.answer().complete(new LogMessage.ArchiveSlice(replica.id(), slice))));
         } else if (message instanceof LogMessage.PinForArchive m) {
-            return core.pinForArchive(m.timeline(), m.index(), m.intervalNanos(), now);
+            return core.pinForArchive(m.archiver(), m.index(), m.intervalNanos(), now);
         } else if (message instanceof LogMessage.ResultsSent) {
             perform(core.noteCommit(now));
             host.toGroup(new GroupMessage.CommitNoted());

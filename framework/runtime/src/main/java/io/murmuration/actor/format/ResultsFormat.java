@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 /** The binary formats of the records that {@code FeatureLevel.CHECKED_REPLAY} and later levels add. */
 final class ResultsFormat {
     private static final int WITH_PARTS = 2;
+    private static final int WITH_ARCHIVERS = 2;
 
     private ResultsFormat() {}
 
@@ -36,14 +37,29 @@ final class ResultsFormat {
                                         in.fixed(),
                                         in.version() < WITH_PARTS ? List.of() : in.list(BinaryInput::fixed)))
                         .withNextVersionIf(state -> !state.parts().isEmpty()),
-                Format.first(
-                        "pn",
-                        PinNoted.class,
-                        (out, pin) -> {
-                            out.number(pin.index());
-                            out.number(pin.graceNanos());
-                        },
-                        in -> new PinNoted(in.number(), in.number())));
+                Format.first("pn", PinNoted.class, ResultsFormat::write, ResultsFormat::pins)
+                        .withNextVersionIf(pins -> !pins.each().isEmpty()));
+    }
+
+    private static void write(BinaryOutput out, PinNoted pins) {
+        out.number(pins.index());
+        out.number(pins.graceNanos());
+        if (!pins.each().isEmpty()) {
+            out.list(pins.each(), (to, pin) -> {
+                to.text(pin.archiver());
+                to.number(pin.index());
+                to.number(pin.graceNanos());
+            });
+        }
+    }
+
+    private static PinNoted pins(BinaryInput in) {
+        return new PinNoted(
+                in.number(),
+                in.number(),
+                in.version() < WITH_ARCHIVERS
+                        ? List.of()
+                        : in.list(each -> new PinNoted.Pin(each.text(), each.number(), each.number())));
     }
 
     private static void write(BinaryOutput out, ResultsNoted range) {

@@ -456,6 +456,14 @@ public final class WireSamples {
                 new StoreRecord.ResultsNoted(7, 8, -3, Map.of(-5L, 11L), Map.of(-5L, List.of(LARGE, -1L))));
         records.put("StateNoted with parts", new StoreRecord.StateNoted(7, -5, 11, List.of(LARGE, -1L)));
         records.put("PinNoted", new StoreRecord.PinNoted(LARGE, 30_000_000_000L));
+        records.put(
+                "PinNoted of level 8",
+                new StoreRecord.PinNoted(
+                        7,
+                        30_000_000_000L,
+                        List.of(
+                                new StoreRecord.PinNoted.Pin("0a1b2c3d", 7, 12_000_000_000L),
+                                new StoreRecord.PinNoted.Pin("", LARGE, 30_000_000_000L))));
         records.put("CommitNoted", new StoreRecord.CommitNoted(LARGE));
         records.put("LineageNoted", new StoreRecord.LineageNoted(LINEAGE));
         records.put("HaltSet after a fork", new StoreRecord.HaltSet(FORK));
