@@ -902,3 +902,53 @@ tests:
               summary: "The archive of my-shop in murmuration cannot restore the last 10 minutes."
               description: "Check that murmuration backup --follow is running. Its output says what it waits for."
       - {alertname: MurmurationBackupOverdue, eval_time: 20m, exp_alerts: []}
+
+  - name: Neither another archiver nor a wrong clock hides an archiver that has stopped
+    interval: 1m
+    input_series:
+      # One of two archivers dies, and the node then restarts.
+      - series: 'murmuration_archive_age_seconds{group="two",archiver="dead0000",node="n1",job="murmuration",instance="n1"}'
+        values: 0 0 60 stale
+      - series: 'murmuration_archive_age_seconds{group="two",archiver="healthy0",node="n1",job="murmuration",instance="n1"}'
+        values: 5x30
+      - series: 'murmuration_archive_restorable_timestamp_seconds{group="two",node="n1",job="murmuration",instance="n1"}'
+        values: 0+60x30
+      - series: 'murmuration_role{group="two",role="leader",node="n1",job="murmuration",instance="n1"}'
+        values: 1x30
+      # It finds damage, and gets no new base.
+      - series: 'murmuration_archive_age_seconds{group="damaged",archiver="damaged0",node="n1",job="murmuration",instance="n1"}'
+        values: 0 0 Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf
+      - series: 'murmuration_archive_restorable_timestamp_seconds{group="damaged",node="n1",job="murmuration",instance="n1"}'
+        values: 0 60 0x28
+      - series: 'murmuration_role{group="damaged",role="leader",node="n1",job="murmuration",instance="n1"}'
+        values: 1x30
+      # The clocks of an archiver and a node of 0.5.0 are a year ahead.
+      - series: 'murmuration_archive_restorable_timestamp_seconds{group="ahead",node="n1",job="murmuration",instance="n1"}'
+        values: 31536000x30
+      - series: 'murmuration_role{group="ahead",role="leader",node="n1",job="murmuration",instance="n1"}'
+        values: 1x30
+      # An archiver of 0.5.0 is upgraded, and restarts later.
+      - series: 'murmuration_archive_age_seconds{group="upgraded",archiver="unnamed",node="n1",job="murmuration",instance="n1"}'
+        values: 0 0 stale
+      - series: 'murmuration_archive_age_seconds{group="upgraded",archiver="upgraded",node="n1",job="murmuration",instance="n1"}'
+        values: _ _ 5x10 Inf Inf 5x16
+      - series: 'murmuration_archive_restorable_timestamp_seconds{group="upgraded",node="n1",job="murmuration",instance="n1"}'
+        values: 0+60x30
+      - series: 'murmuration_role{group="upgraded",role="leader",node="n1",job="murmuration",instance="n1"}'
+        values: 1x30
+    alert_rule_test:
+      - alertname: MurmurationArchiveBehind
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: murmuration, name: two, archiver: dead0000, severity: warning}
+            exp_annotations:
+              summary: "The archive of two in murmuration cannot restore the last 10 minutes."
+              description: "Check that murmuration backup --follow is running. Its output says what it waits for."
+          - exp_labels: {job: murmuration, name: damaged, archiver: damaged0, severity: warning}
+            exp_annotations:
+              summary: "The archive of damaged in murmuration cannot restore the last 10 minutes."
+              description: "Check that murmuration backup --follow is running. Its output says what it waits for."
+          - exp_labels: {job: murmuration, name: ahead, severity: warning}
+            exp_annotations:
+              summary: "The archive of ahead in murmuration cannot restore the last 10 minutes."
+              description: "Check that murmuration backup --follow is running. Its output says what it waits for."

@@ -449,18 +449,32 @@ groups:
             max_over_time((timestamp(murmuration_backup_age_seconds) - murmuration_backup_age_seconds)[2m:15s])
             or last_over_time(job_group:murmuration_last_backup:timestamp_seconds[3d]) > time() - 30 * 86400)
 
-      # The same for the newest time that murmuration backup --follow can restore. It is 0 before the first base.
+      # The same for the newest time that every murmuration backup --follow can restore. It is 0 without one. A time
+      # in the future comes from wrong clocks and would hide an archiver's death, so it counts as 0 too.
       - record: job_group:murmuration_archive_restorable:timestamp_seconds
         expr: |
           max by (job, group) (
-            max_over_time(murmuration_archive_restorable_timestamp_seconds[2m])
-            or last_over_time(job_group:murmuration_archive_restorable:timestamp_seconds[3d]) > time() - 30 * 86400)
+            max_over_time((murmuration_archive_restorable_timestamp_seconds
+              * (murmuration_archive_restorable_timestamp_seconds <= bool time() + 60))[2m:15s])
+            or last_over_time(job_group:murmuration_archive_restorable:timestamp_seconds[3d]) > time() - 30 * 86400
+              <= time() + 60)
 
-      # One alert for all groups of a service. Deleted groups are left out as in the next rule.
+      # The same for each archiver, by the clock of Prometheus alone. Those of 0.5.0 have no lasting name.
+      - record: job_group_archiver:murmuration_archive_reached:timestamp_seconds
+        expr: |
+          max by (job, group, archiver) (
+            max_over_time(clamp_min(
+              timestamp(murmuration_archive_age_seconds) - murmuration_archive_age_seconds, 0)[2m:15s])
+            or last_over_time(job_group_archiver:murmuration_archive_reached:timestamp_seconds{archiver!="unnamed"}[3d])
+              > time() - 30 * 86400)
+
+      # One alert for all groups of a service, with the label archiver if the nodes tell which one is behind. Deleted
+      # groups are left out as in the next rule.
       - alert: MurmurationArchiveBehind
         expr: |
-          max by (job, name) (label_replace(
-            time() - job_group:murmuration_archive_restorable:timestamp_seconds > 600
+          max by (job, name, archiver) (label_replace(
+            (time() - job_group_archiver:murmuration_archive_reached:timestamp_seconds > 600
+              or on (job, group) time() - job_group:murmuration_archive_restorable:timestamp_seconds > 600)
               and on (job, group) (
                 max_over_time(murmuration_role[10m])
                 or (job_group:murmuration_archive_restorable:timestamp_seconds
@@ -482,6 +496,7 @@ groups:
               or (job_group:murmuration_last_backup:timestamp_seconds
                 and on (job) max_over_time(murmuration_replicas_omitted[10m]) > 0))
             unless on (job, group) time() - job_group:murmuration_archive_restorable:timestamp_seconds <= 26 * 3600
+            unless on (job, group) time() - job_group_archiver:murmuration_archive_reached:timestamp_seconds <= 26 * 3600
         labels: {severity: warning}
         annotations:
           summary: "The last backup of {{ $labels.group }} in {{ $labels.job }} is more than 26 hours old."

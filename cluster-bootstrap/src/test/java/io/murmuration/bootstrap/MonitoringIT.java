@@ -12,6 +12,7 @@ import io.murmuration.Group;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.actor.gateway.GatewayReplica;
+import io.murmuration.actor.metrics.ArchiveReports;
 import io.murmuration.bootstrap.tls.TestAuthority;
 import io.murmuration.core.apply.feed.ProjectionRecord;
 import io.murmuration.core.apply.feed.Projections;
@@ -143,7 +144,8 @@ final class MonitoringIT {
     private static String shape(String series) {
         Map<String, String> labels = Scrape.labelsIn(series);
         labels.keySet().removeAll(Set.of("job", "instance"));
-        labels.replaceAll((name, value) -> name.matches("node|group|sharded_service|serial|subject") ? "" : value);
+        labels.replaceAll(
+                (name, value) -> name.matches("node|group|archiver|sharded_service|serial|subject") ? "" : value);
         return series.split("[{ ]", 2)[0] + labels;
     }
 
@@ -262,7 +264,10 @@ final class MonitoringIT {
         result(replica.admin().transferLeadership("n1", LONG));
         replica.admin().requestSnapshot();
         replica.admin().backupStored(result(replica.admin().backup(LONG)).info().taken());
-        ((GatewayReplica<?>) replica).recorder().archiveReaches(System.currentTimeMillis());
+        ((GatewayReplica<?>) replica)
+                .recorder()
+                .archiveReaches(new ArchiveReports.Report(
+                        "0a1b2c3d", "timeline", System.currentTimeMillis(), Duration.ZERO, false));
         return replica;
     }
 

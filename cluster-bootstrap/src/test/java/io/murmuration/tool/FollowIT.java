@@ -127,13 +127,15 @@ final class FollowIT {
                             wrong)
                     .exits(4);
 
-            ArchiveFollower follower = new ArchiveFollower(nodes, "n1", out(), "--group", "notes");
+            ArchiveFollower follower = new ArchiveFollower(nodes, "n1", out(), "--group", "notes", "--retention", "1m");
             follower.awaitNow();
             write(group, 10);
             result(group.ask(new Write("large", 3 << 20), LONG));
             assertThat(nodes.run("n1", "purge --group notes").exits(0).out()).contains("backup --follow");
             follower.awaitNow();
-            follower.stop();
+            assertThat(follower.stop().err())
+                    .contains("--retention is 1 minute, which is shorter than --base-every (1 day)")
+                    .doesNotContain("clock");
 
             assertThat(ArchivePaths.timelines(out())).hasSize(1);
             assertThat(verifiedEntries()).filteredOn(FollowIT::hasResult).hasSize(11);

@@ -30,6 +30,7 @@ final class ArchiveRoutes {
     private static final int READS_MAX = 8;
 
     private static final int CALLERS_MAX = 64;
+    private static final long AGE_MILLIS_MAX = Long.MAX_VALUE / 2;
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(8);
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LOG_PERIOD = Duration.ofHours(1);
@@ -92,7 +93,8 @@ final class ArchiveRoutes {
 
     /** A group without a replica on this node is no error, because it may just have moved. */
     CompletionStage<HttpResponse> pin(RequestBody body) {
-        String timeline = body.allowing("timeline", "indices", "intervalMillis", "restorableMillis")
+        String timeline = body.allowing(
+                        "timeline", "indices", "intervalMillis", "restorableMillis", "archiver", "ageMillis")
                 .name("timeline");
         if (!timeline.matches(Timeline.ID)) {
             throw ApiException.badRequest(
@@ -102,7 +104,14 @@ final class ArchiveRoutes {
         if (interval.compareTo(Pins.INTERVAL_MAX) > 0) {
             throw ApiException.badRequest("\"intervalMillis\" must be at most " + Pins.INTERVAL_MAX.toMillis() + ".");
         }
-        Pins pins = new Pins(timeline, body.indices("indices"), interval, body.index("restorableMillis"));
+        String archiver = body.optionalName("archiver").orElse(null);
+        if (archiver != null && !archiver.matches(Pins.ARCHIVER)) {
+            throw ApiException.badRequest("\"archiver\" must be eight hexadecimal digits, such as 0a1b2c3d.");
+        }
+        Duration age =
+                body.has("ageMillis") ? Duration.ofMillis(Math.min(body.index("ageMillis"), AGE_MILLIS_MAX)) : null;
+        Pins pins =
+                new Pins(archiver, timeline, body.indices("indices"), interval, body.index("restorableMillis"), age);
         node.replicas().forEach(replica -> archive(replica).pin(pins));
         return CompletableFuture.completedStage(Documents.response(200, new NodeName(node.name())));
     }

@@ -60,6 +60,10 @@ final class ContinuousBackup implements Archiver.Listener {
             }
             ended.completeOnTimeout(false, EXIT_WAIT_SECONDS, TimeUnit.SECONDS).join();
         }));
+        String warning = options.warning();
+        if (warning != null) {
+            event("Warning: " + warning);
+        }
         try {
             Subject subject = awaitSubject();
             if (subject != null) {
@@ -129,7 +133,14 @@ final class ContinuousBackup implements Archiver.Listener {
         HttpArchiveSource source = new HttpArchiveSource(
                 command.connection, subject.nodes(), subject.name(), subject.sharded(), command.timeout(), threads);
         Archiver.Host host = new Archiver.Host(
-                source, InstantSource.system(), System::nanoTime, new SecureRandom()::nextInt, threads, threads, this);
+                source,
+                InstantSource.system(),
+                System::nanoTime,
+                new SecureRandom()::nextInt,
+                threads,
+                threads,
+                threads,
+                this);
         Instant restorable;
         try (Archiver archiver = Archiver.open(out, options.settings(subject.name()), host)) {
             running = archiver;

@@ -4,6 +4,7 @@ import io.murmuration.data.archive.ArchiveSource;
 import io.murmuration.data.archive.Archiver;
 import io.murmuration.tool.cli.CommandException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -73,6 +74,30 @@ final class FollowOptions {
                     "--interval is " + interval.toMillis() + "ms; it must be from 100ms to 5m.");
         }
         return follow;
+    }
+
+    /** A retention of 1m may be meant as a month. */
+    @Nullable
+    String warning() {
+        Archiver.Settings settings = settings("");
+        return settings.retention().compareTo(settings.baseEvery()) >= 0
+                ? null
+                : "--retention is " + words(settings.retention()) + ", which is shorter than --base-every ("
+                        + words(settings.baseEvery())
+                        + "). After each base backup, the archive deletes all earlier times"
+                        + " within " + words(settings.retention())
+                        + ". The unit m means minutes; write a month as 30d.";
+    }
+
+    private static String words(Duration time) {
+        List<String> names = List.of("day", "hour", "minute", "second", "millisecond");
+        List<Long> millis = List.of(86_400_000L, 3_600_000L, 60_000L, 1_000L, 1L);
+        int unit = 0;
+        while (time.toMillis() % millis.get(unit) != 0) {
+            unit++;
+        }
+        long count = time.toMillis() / millis.get(unit);
+        return count + " " + names.get(unit) + (count == 1 ? "" : "s");
     }
 
     Archiver.Settings settings(String name) {

@@ -23,11 +23,13 @@ import io.murmuration.tool.client.TimedRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -39,6 +41,7 @@ final class HttpArchiveSource implements ArchiveSource {
     private static final Duration ENTRIES_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration LARGE_ENTRY_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration DISCOVERY_PERIOD = Duration.ofSeconds(10);
+    private static final Duration RECENT = Duration.ofMinutes(1);
     private static final int RESPONSE_BYTES_MAX = 128 << 20;
 
     /** Keeps a request below the limit of its body. */
@@ -106,13 +109,24 @@ final class HttpArchiveSource implements ArchiveSource {
         }
         // After a restore with other shards, a node of the old service may still answer.
         for (Layout layout : reports.stream().map(Report::layout).distinct().toList()) {
-            Survey survey = layout == null ? null : new Survey(layout, replicas(layout, reports), failures);
+            Survey survey =
+                    layout == null ? null : new Survey(layout, replicas(layout, reports), failures, clock(reports));
             best = survey != null && (best == null || serving(survey) > serving(best)) ? survey : best;
         }
         if (best == null) {
             throw new Unavailable("No known node runs " + name + ". " + String.join(" ", failures));
         }
         return best;
+    }
+
+    /** The header Date has whole seconds, and a server may reuse it for another second. */
+    private static @Nullable Instant clock(List<Report> reports) {
+        return reports.stream()
+                .filter(report -> report.failure() == null)
+                .flatMap(report -> report.node().clock().stream())
+                .max(Instant::compareTo)
+                .map(latest -> latest.plusSeconds(2))
+                .orElse(null);
     }
 
     private static long serving(Survey survey) {
@@ -226,7 +240,24 @@ final class HttpArchiveSource implements ArchiveSource {
             ObjectNode indices = body.putObject("indices");
             all.subList(from, Math.min(all.size(), from + PINS_PER_REQUEST))
                     .forEach(pin -> indices.put(pin.getKey(), pin.getValue()));
-            var unused = ask(url, node -> node.post("archive/pin", body, REQUEST_TIMEOUT));
+            var unused = ask(url, node -> pin(node, body, pins));
+        }
+    }
+
+    private static ObjectNode pin(NodeClient node, ObjectNode released, Pins pins) {
+        Duration age = Objects.requireNonNullElse(pins.age(), Duration.ZERO);
+        try {
+            ObjectNode body =
+                    released.deepCopy().put("archiver", pins.archiver()).put("ageMillis", age.toMillis());
+            return node.post("archive/pin", body, REQUEST_TIMEOUT);
+        } catch (CommandException failure) {
+            if (!failure.code().equals("bad_request")) {
+                throw failure;
+            }
+            // A node of 0.5.0 refuses these fields. It takes a time in its future for the present, so it gets no old
+            // one.
+            boolean recent = age.compareTo(pins.interval().plus(RECENT)) < 0;
+            return node.post("archive/pin", recent ? released : released.put("restorableMillis", 0), REQUEST_TIMEOUT);
         }
     }
 

@@ -30,6 +30,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -56,6 +59,8 @@ public final class NodeClient {
 
     /** The node that must be found at the URL before credentials go there, or null. */
     private volatile @Nullable String expected;
+
+    private volatile @Nullable String date;
 
     /** A node's response. {@code --json} prints the JSON, which also has the fields that this release does not know. */
     public record Response<T>(NodeClient node, ObjectNode json, T value) {}
@@ -88,6 +93,16 @@ public final class NodeClient {
 
     public String url() {
         return url.toString();
+    }
+
+    /** What the node's clock showed in its latest JSON response, in whole seconds. */
+    public Optional<Instant> clock() {
+        try {
+            return Optional.ofNullable(date)
+                    .map(text -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
+        } catch (DateTimeParseException malformed) {
+            return Optional.empty();
+        }
     }
 
     /** The path is relative to {@code /murmuration/}. */
@@ -202,6 +217,7 @@ public final class NodeClient {
             pending.cancel(true);
             return unreachable("no response within " + timeout.toMillis() + " ms");
         });
+        date = response.headers().firstValue("Date").orElse(null);
         JsonNode body = parse(response.body());
         if ((response.statusCode() == 200 || response.statusCode() == 202) && body instanceof ObjectNode result) {
             return result;

@@ -7,6 +7,7 @@ final class ArchiverMutants {
     private static final String SOURCE = "continuous backup";
     private static final String LOG = "io.murmuration.core.log.LogArchiveTest#";
     private static final String ARCHIVER = "io.murmuration.data.archive.ArchiverTest#";
+    private static final String AUDIT = "io.murmuration.data.archive.FileAuditTest#";
     private static final String DIRECTORY = "io.murmuration.data.archive.ArchiveDirectoryTest#";
 
     private ArchiverMutants() {}
@@ -54,7 +55,16 @@ final class ArchiverMutants {
                         .patch("data/archive/TimelineWriter.java", "log.contains(download.reached())", "true")
                         .caughtByUnitTest(ARCHIVER + "aBaseOfAHistoryThatWasRolledBackUnseenIsDiscarded"),
                 Mutant.of("pruning trusts a base", SOURCE, "the only usable base is deleted")
-                        .patch("data/archive/StoredTimeline.java", " && hasBackups(named.base())", "")
-                        .caughtByUnitTest(DIRECTORY + "aBaseThatHasLostAFileReplacesNoOther"));
+                        .patch("data/archive/Retention.java", "!intact.join() || ", "")
+                        .caughtByUnitTest(DIRECTORY + "aCorruptBaseReplacesNoOther"),
+                Mutant.of("bases are due by the wall clock", SOURCE, "a slow clock postpones them")
+                        .patch(
+                                "data/archive/Retention.java",
+                                "|| since(age).plus(age.most()).compareTo(settings.baseEvery()) >= 0",
+                                "")
+                        .caughtByUnitTest(DIRECTORY + "aClockThatRunsSlowlyPostponesNoBase"),
+                Mutant.of("unread files are trusted", SOURCE, "a restarted archiver reports times that do not restore")
+                        .patch("data/archive/Archiver.java", "audit != null && audit.isTrusted() ?", "audit != null ?")
+                        .caughtByUnitTest(AUDIT + "aRestartedArchiverCopiesButReportsNothingUntilItHasReadItsFiles"));
     }
 }

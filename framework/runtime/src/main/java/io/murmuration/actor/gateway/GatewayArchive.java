@@ -3,6 +3,7 @@ package io.murmuration.actor.gateway;
 import io.murmuration.NotAppliedException;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.metrics.ArchiveReports;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.ReadContext;
@@ -15,6 +16,7 @@ import io.murmuration.data.archive.ArchiveSource.Pins;
 import io.murmuration.data.archive.ArchiveSource.Position;
 import io.murmuration.data.archive.ArchiveSource.Readiness;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -74,11 +76,13 @@ public final class GatewayArchive {
     public void pin(Pins pins) {
         Long index = pins.indices().get(group);
         if (index != null) {
-            recorder.archiveReaches(pins.restorableMillis());
+            recorder.archiveReaches(new ArchiveReports.Report(
+                    pins.archiver(), pins.timeline(), pins.restorableMillis(), pins.age(), index == Long.MAX_VALUE));
+            String owner = Objects.requireNonNullElse(pins.archiver(), pins.timeline());
             submitter
                     .port()
                     .tell(new LogMessage.PinForArchive(
-                            pins.timeline(), index, pins.interval().toNanos()));
+                            owner, index, pins.interval().toNanos()));
         }
     }
 

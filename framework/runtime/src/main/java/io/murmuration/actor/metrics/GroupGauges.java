@@ -84,9 +84,9 @@ final class GroupGauges {
         // Also for omitted replicas. The next backup may go through another node, so a node's maximum would not do.
         sample.backupAgeMillis()
                 .ifPresent(age -> gauges.add(Metric.BACKUP_AGE_SECONDS, age / 1e3, "group", sample.group()));
-        sample.restorableMillis()
-                .ifPresent(time ->
-                        gauges.add(Metric.ARCHIVE_RESTORABLE_TIMESTAMP_SECONDS, time / 1e3, "group", sample.group()));
+        if (sample.archives() != null) {
+            addArchives(gauges, sample.group(), sample.archives());
+        }
         sample.snapshotAgeMillis().ifPresent(age -> gauges.max(Metric.MAX_SNAPSHOT_AGE_SECONDS, age / 1e3));
         TableView table = sample.table();
         if (table != null) {
@@ -111,6 +111,13 @@ final class GroupGauges {
             gauges.max(Metric.MAX_TIMER_OVERDUE_SECONDS, managed.overdueMillis() / 1e3);
             gauges.max(Metric.MAX_EFFECT_AGE_SECONDS, managed.oldestEffectMillis() / 1e3);
         }
+    }
+
+    private static void addArchives(GaugeValues gauges, String group, ArchiveReports.Sample archives) {
+        gauges.add(Metric.ARCHIVE_RESTORABLE_TIMESTAMP_SECONDS, archives.restorableMillis() / 1e3, "group", group);
+        archives.ageSeconds()
+                .forEach((archiver, age) ->
+                        gauges.add(Metric.ARCHIVE_AGE_SECONDS, age, "group", group, "archiver", archiver));
     }
 
     private static void addOwn(GaugeValues gauges, GroupSample sample) {

@@ -93,7 +93,7 @@ public final class GroupProbe {
                 replies,
                 recorder.snapshotAgeMillis(),
                 recorder.backupAgeMillis(),
-                recorder.restorableMillis());
+                recorder.archives());
     }
 
     private GroupSample withoutReply(ReplicaRole role, List<Finding.Kind> findings) {
@@ -105,7 +105,7 @@ public final class GroupProbe {
                 null,
                 recorder.snapshotAgeMillis(),
                 recorder.backupAgeMillis(),
-                recorder.restorableMillis());
+                recorder.archives());
     }
 
     private void takeReply() {

@@ -29,8 +29,7 @@ public final class GroupRecorder {
     /** When the newest stored backup was taken, or 0. Any thread may raise it. */
     private final AtomicLong backupTakenMillis = new AtomicLong();
 
-    /** The newest time that an archiver has reported as restorable; 0 if it has none, and -1 without an archiver. */
-    private final AtomicLong restorableMillis = new AtomicLong(-1);
+    private final ArchiveReports archives = new ArchiveReports();
 
     private record StoredSnapshot(long index, long storedAtMillis) {}
 
@@ -171,15 +170,14 @@ public final class GroupRecorder {
         return taken == 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(0, System.currentTimeMillis() - taken));
     }
 
-    /** Takes an archiver's newest restorable time, or 0. One in the future would hide the archiver's death. */
-    public void archiveReaches(long millis) {
-        restorableMillis.accumulateAndGet(Math.min(millis, System.currentTimeMillis()), Math::max);
+    /** Takes what an archiver says that it can restore. Any thread may call this. */
+    public void archiveReaches(ArchiveReports.Report report) {
+        archives.add(report, System.nanoTime(), System.currentTimeMillis());
     }
 
-    /** Empty unless an archiver has reported to this replica. */
-    OptionalLong restorableMillis() {
-        long millis = restorableMillis.get();
-        return millis < 0 ? OptionalLong.empty() : OptionalLong.of(millis);
+    /** Null unless an archiver has reported to this replica. */
+    ArchiveReports.@Nullable Sample archives() {
+        return archives.sample(System.nanoTime(), System.currentTimeMillis());
     }
 
     /** The age of the newest snapshot, or empty if there is none. */

@@ -23,7 +23,7 @@ record GroupSample(
         @Nullable StatusReplies replies,
         OptionalLong snapshotAgeMillis,
         OptionalLong backupAgeMillis,
-        OptionalLong restorableMillis) {
+        ArchiveReports.@Nullable Sample archives) {
 
     @Nullable
     TableView table() {

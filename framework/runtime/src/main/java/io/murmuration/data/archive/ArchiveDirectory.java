@@ -2,22 +2,26 @@ package io.murmuration.data.archive;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The directory that an archiver has locked, with its timelines from the oldest on. Not thread-safe. */
@@ -28,8 +32,10 @@ final class ArchiveDirectory implements Closeable {
     private static final DateTimeFormatter ID_TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    /** How late a base may be before pruning waits for it. */
-    private static final Duration BASE_DELAY = Duration.ofHours(1);
+    private static final int SEED_BYTES = 8;
+
+    /** A base, with its timeline. */
+    record Kept(StoredTimeline timeline, StoredTimeline.NamedBase base) {}
 
     private final Path directory;
     private final FileChannel lock;
@@ -57,7 +63,7 @@ final class ArchiveDirectory implements Closeable {
         }
         FileChannel lock = FileChannel.open(
                 directory.resolve(LOCK),
-                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
                 OwnerFiles.permissions(directory, "rw-------"));
         try {
             ArchiveDirectory opened = new ArchiveDirectory(directory, lock);
@@ -97,6 +103,22 @@ final class ArchiveDirectory implements Closeable {
         }
     }
 
+    /**
+     * Names this directory's archiver to the nodes. It is a hash of a random seed in the lock file and of the path, so
+     * that an archiver which continues a copy has its own pins, although it has the same timeline.
+     */
+    String archiverId(IntSupplier random) throws IOException {
+        ByteBuffer seed = ByteBuffer.allocate(SEED_BYTES);
+        if (lock.read(seed, 0) < SEED_BYTES) {
+            seed.clear().put(HexFormat.of().toHexDigits(random.getAsInt()).getBytes(StandardCharsets.US_ASCII));
+            Channels.newOutputStream(lock).write(seed.array());
+            lock.force(true);
+            SegmentWriter.forceDirectory(directory);
+        }
+        String source = HexFormat.of().formatHex(seed.array()) + directory.toRealPath();
+        return HexFormat.of().toHexDigits((int) SegmentFile.hashOf(source.getBytes(StandardCharsets.UTF_8)));
+    }
+
     @Nullable
     StoredTimeline newest() {
         return timelines.isEmpty() ? null : timelines.get(timelines.size() - 1);
@@ -116,41 +138,34 @@ final class ArchiveDirectory implements Closeable {
         return created;
     }
 
-    /**
-     * Limits the present to the time at which the next base was due by the nodes' clocks. A clock that jumps ahead
-     * would otherwise prune all but the newest base.
-     */
-    Instant plausible(Instant now, Duration baseEvery) {
-        return timelines.stream()
-                .flatMap(timeline -> Stream.ofNullable(timeline.newestBaseAt(Instant.MAX)))
-                .map(newest ->
-                        newest.base().groups().get(0).taken().plus(baseEvery).plus(BASE_DELAY))
-                .max(Instant::compareTo)
-                .filter(now::isAfter)
-                .orElse(now);
+    List<StoredTimeline.NamedBase> bases() {
+        return timelines.stream().flatMap(timeline -> timeline.bases().stream()).toList();
     }
 
-    /** Keeps the newest base that was usable at this time, and everything later. Returns whether it deleted a base. */
-    boolean prune(Instant windowBegins) throws IOException {
+    /** The newest base that matches, unless there is none or no file is older. */
+    @Nullable
+    Kept newestThatReplacesFiles(Predicate<StoredTimeline.NamedBase> matches) {
         for (int at = timelines.size() - 1; at >= 0; at--) {
             StoredTimeline timeline = timelines.get(at);
-            StoredTimeline.NamedBase kept = timeline.newestBaseAt(windowBegins);
-            if (kept == null) {
-                continue;
-            } else if (at == 0 && !timeline.hasFilesBefore(kept)) {
-                return false;
-            } else if (!timeline.verify(kept)) {
-                return prune(windowBegins);
+            List<StoredTimeline.NamedBase> matching =
+                    timeline.bases().stream().filter(matches).toList();
+            if (!matching.isEmpty()) {
+                StoredTimeline.NamedBase newest = matching.get(matching.size() - 1);
+                return at > 0 || timeline.hasFilesBefore(newest) ? new Kept(timeline, newest) : null;
             }
-            boolean deletesBase = at > 0 || timeline.hasBaseBefore(kept);
-            for (int older = 0; older < at; older++) {
-                timelines.get(0).delete();
-                timelines.remove(0);
-            }
-            timeline.deleteBefore(kept);
-            return deletesBase;
         }
-        return false;
+        return null;
+    }
+
+    /** Returns whether a base was among the deleted files. */
+    boolean deleteBefore(Kept kept) throws IOException {
+        int before = bases().size();
+        while (!timelines.get(0).equals(kept.timeline())) {
+            timelines.get(0).delete();
+            timelines.remove(0);
+        }
+        kept.timeline().deleteBefore(kept.base());
+        return bases().size() < before;
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.murmuration.core.model.Lineage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,8 +66,13 @@ public interface ArchiveSource {
      *
      * @param replicas those of the layout's groups
      * @param failures a sentence for each node that has not answered
+     * @param clock the latest time that a node's clock may show, or null if none has told it
      */
-    record Survey(Layout layout, List<Replica> replicas, List<String> failures) {}
+    record Survey(
+            Layout layout,
+            List<Replica> replicas,
+            List<String> failures,
+            @Nullable Instant clock) {}
 
     /** Identifies a committed entry, and with it all earlier ones. The nonce is that of its epoch, or 0 if unknown. */
     record Mark(long index, long term, long nonce) {
@@ -132,11 +138,22 @@ public interface ArchiveSource {
     /**
      * What an archiver has stored.
      *
+     * @param archiver stays the same across its timelines and restarts; null from 0.5.0
      * @param indices by group, the index after which it needs the log, or {@link Long#MAX_VALUE} if it needs nothing
      * @param interval how soon it will call again
      * @param restorableMillis the newest time that the archive can restore, or 0
+     * @param age how long ago that time was, by a monotonic clock; null from 0.5.0
      */
-    record Pins(String timeline, Map<String, Long> indices, Duration interval, long restorableMillis) {
+    record Pins(
+            @Nullable String archiver,
+            String timeline,
+            Map<String, Long> indices,
+            Duration interval,
+            long restorableMillis,
+            @Nullable Duration age) {
+        /** Each archiver's id matches this. */
+        public static final String ARCHIVER = "[0-9a-f]{8}";
+
         /** A purge may wait for two intervals. */
         public static final Duration INTERVAL_MAX = Duration.ofMinutes(5);
     }

@@ -34,7 +34,7 @@ public final class Archiver implements Closeable {
     static final Duration CLOCK_SLACK = Duration.ofSeconds(5);
 
     private static final long COPY_PAUSE_NANOS = 1_000_000_000;
-    private static final long BACKOFF_NANOS_MAX = 1_800_000_000_000L;
+    private static final Duration SKEW_TOLERATED = Duration.ofMinutes(1);
 
     /**
      * The operator's choices.
@@ -54,6 +54,7 @@ public final class Archiver implements Closeable {
      * @param random makes ids unique
      * @param requests runs tasks for which a step waits, so it may run them on the calling thread
      * @param downloads runs the downloads of bases, for which no step waits
+     * @param checks reads stored files, for which no step waits. It may run that on the calling thread
      */
     public record Host(
             ArchiveSource source,
@@ -62,6 +63,7 @@ public final class Archiver implements Closeable {
             IntSupplier random,
             Executor requests,
             Executor downloads,
+            Executor checks,
             Listener listener) {}
 
     /** Receives sentences for the operator, on the archiver's thread. */
@@ -73,20 +75,30 @@ public final class Archiver implements Closeable {
         void progress(String text);
     }
 
+    /** When a checkpoint began, by both clocks. */
+    private record Moment(Instant time, long nanos) {}
+
     private final Settings settings;
     private final Host host;
     private final ArchiveDirectory directory;
     private final TimelineStart start;
+    private final Retention retention;
+    private final Backoff timelineBackoff;
+    private final Backoff baseBackoff;
     private final AtomicBoolean stopping = new AtomicBoolean();
     private volatile @Nullable Replicas replicas;
     private volatile @Nullable String pinProblem;
     private @Nullable TimelineWriter writer;
     private @Nullable BaseDownload base;
     private String cause = "The archive was created.";
-    private @Nullable Instant restorable;
+
+    /** Watches the files that {@link #reached} needs. Null while no base is known to be usable. */
+    private @Nullable FileAudit audit;
+
+    private @Nullable Moment reached;
+    private @Nullable String id;
     private long roundAt;
-    private long timelineBeganAt;
-    private long backoffNanos;
+    private long baseAllowedAt;
 
     private Archiver(ArchiveDirectory directory, Settings settings, Host host) {
         this.directory = directory;
@@ -94,7 +106,10 @@ public final class Archiver implements Closeable {
         this.host = host;
         this.start = new TimelineStart(host, directory);
         this.roundAt = host.nanos().getAsLong();
-        this.timelineBeganAt = roundAt;
+        this.baseAllowedAt = roundAt;
+        this.retention = new Retention(settings, host, directory);
+        this.timelineBackoff = new Backoff(settings.interval(), roundAt);
+        this.baseBackoff = new Backoff(settings.interval(), roundAt);
         StoredTimeline newest = directory.newest();
         Segment last = newest == null ? null : newest.last();
         if (newest != null && last != null) {
@@ -102,7 +117,8 @@ public final class Archiver implements Closeable {
                     .map(part -> new Mark(part.last().index(), part.last().term(), part.nonce()))
                     .toList();
             writer = new TimelineWriter(last.timeline(), newest, ends, host, settings.segmentBytes());
-            noteRestorable(newest);
+            List<StoredTimeline.NamedBase> bases = newest.bases();
+            audit = bases.isEmpty() ? null : new FileAudit(newest, bases.get(bases.size() - 1), false, host);
             host.listener().event("Continuing timeline " + newest.id() + " after segment " + last.sequence() + ".");
         } else if (newest != null) {
             cause = "The previous timeline has no intact segment.";
@@ -143,31 +159,76 @@ public final class Archiver implements Closeable {
         stopping.set(true);
     }
 
-    /** The newest time that this run knows to be restorable. */
+    /** The newest time that this run has archived, unless its files are still unread or turned out to be damaged. */
     public @Nullable Instant restorable() {
-        return restorable;
+        Moment moment = vouched();
+        return moment == null ? null : moment.time();
+    }
+
+    private @Nullable Moment vouched() {
+        return audit != null && audit.isTrusted() ? reached : null;
     }
 
     private void round() throws IOException {
-        // First, because a full disk would otherwise end every run before it frees anything.
-        if (directory.prune(directory.plausible(now(), settings.baseEvery()).minus(settings.retention()))) {
-            host.listener().event("Deleted the bases and entries that are older than the retention needs.");
-        }
         String problem;
+        String skew = null;
         try {
             Replicas found = new Replicas(host.source().survey());
             replicas = found;
+            Instant nodesNow = found.survey().clock();
+            skew = nodesNow == null ? null : skew(nodesNow);
+            // First, because a full disk would otherwise end every run before it frees anything.
+            retention.prune(now(), Objects.requireNonNullElse(nodesNow, Instant.EPOCH));
             problem = writer == null ? begin(found) : extend(writer, found);
         } catch (Unavailable failure) {
             problem = failure.getMessage();
         }
+        proceedWithAudit();
         if (writer != null && replicas != null && !stopping.get()) {
             pin(writer.timeline().id(), writer.storedIndices());
             if (problem == null) {
                 proceedWithBase(writer.files());
             }
         }
-        report(problem);
+        report(problem, skew);
+    }
+
+    private @Nullable String skew(Instant nodesNow) {
+        Duration ahead = Duration.between(nodesNow, now());
+        return ahead.abs().compareTo(SKEW_TOLERATED) <= 0
+                ? null
+                : "Warning: this machine's clock is " + ahead.abs().toSeconds() + " s "
+                        + (ahead.isNegative() ? "behind" : "ahead of")
+                        + " a node's. The archive's times are by this machine's clock, so correct the one that is"
+                        + " wrong.";
+    }
+
+    private void proceedWithAudit() throws IOException {
+        FileAudit.Damage damage = audit == null ? null : audit.proceed();
+        if (audit == null || damage == null) {
+            return;
+        }
+        if (damage.sequence() <= audit.base().sequence()) {
+            audit.timeline().forget(audit.base());
+        }
+        if (base != null
+                && isAuditing(Objects.requireNonNull(writer).files())
+                && base.firstSegment() <= damage.sequence()) {
+            base.discard();
+            base = null;
+        }
+        audit = null;
+        reached = null;
+        long now = host.nanos().getAsLong();
+        baseAllowedAt = now + baseBackoff.failed(now);
+        host.listener()
+                .event("The archive is damaged. " + damage.text()
+                        + " A new base follows. Run murmuration check-backup to see"
+                        + " which earlier times can be restored, and check the disk.");
+    }
+
+    private boolean isAuditing(StoredTimeline files) {
+        return audit != null && audit.timeline().equals(files);
     }
 
     private @Nullable String begin(Replicas found) throws IOException, Unavailable {
@@ -187,7 +248,7 @@ public final class Archiver implements Closeable {
                 new Segment.Checkpoint(
                         began, ended, marks.stream().map(Mark::index).toList()),
                 null);
-        timelineBeganAt = host.nanos().getAsLong();
+        timelineBackoff.began(host.nanos().getAsLong());
         host.listener().event("Timeline " + files.id() + " begins. " + cause);
         return null;
     }
@@ -205,6 +266,7 @@ public final class Archiver implements Closeable {
         }
         BaseDownload finished = base != null && base.isComplete() ? base : null;
         Segment.Checkpoint previous = current.files().lastCheckpoint();
+        long beganNanos = host.nanos().getAsLong();
         Instant began = now();
         Instant earliest = previous == null ? began : previous.ended();
         if (began.isBefore(earliest.minus(CLOCK_SLACK))) {
@@ -225,6 +287,9 @@ public final class Archiver implements Closeable {
             return stopping.get() ? null : Objects.requireNonNullElse(current.problem(), "The clock has gone back.");
         }
         checkpoint(current, new Segment.Checkpoint(began, ended, current.indices()), finished);
+        if (isAuditing(current.files())) {
+            reached = new Moment(began, beganNanos);
+        }
         return null;
     }
 
@@ -240,8 +305,12 @@ public final class Archiver implements Closeable {
             }
         }
         current.complete(checkpoint, named);
-        noteRestorable(current.files());
         if (named != null) {
+            List<StoredTimeline.NamedBase> bases = current.files().bases();
+            cancelAudit();
+            audit = new FileAudit(current.files(), bases.get(bases.size() - 1), true, host);
+            retention.added(audit.base());
+            baseBackoff.began(host.nanos().getAsLong());
             host.listener().event("Base " + named.id() + " is complete, and restores from " + checkpoint.began() + ".");
         }
     }
@@ -265,7 +334,6 @@ public final class Archiver implements Closeable {
         return why != null;
     }
 
-    /** Each timeline costs the service a base, so those that end early delay the next one more and more. */
     private String end(TimelineWriter current, String why) throws IOException {
         if (current.hasUnstoredEntries()) {
             current.complete(null, null);
@@ -276,8 +344,7 @@ public final class Archiver implements Closeable {
         released.replaceAll((group, index) -> Long.MAX_VALUE);
         pin(current.timeline().id(), released);
         long now = host.nanos().getAsLong();
-        long wait = now - timelineBeganAt > 2 * BACKOFF_NANOS_MAX ? 0 : backoffNanos;
-        backoffNanos = Math.min(BACKOFF_NANOS_MAX, Math.max(settings.interval().toNanos(), 2 * wait));
+        long wait = timelineBackoff.failed(now);
         roundAt = now + wait;
         host.listener()
                 .event("Timeline " + current.timeline().id() + " ends. " + why + " The times until the next base cannot"
@@ -292,9 +359,10 @@ public final class Archiver implements Closeable {
     }
 
     private void proceedWithBase(StoredTimeline files) throws IOException {
-        StoredTimeline.NamedBase newest = files.currentBase();
-        if (base == null
-                && (newest == null || !now().isBefore(newest.usableFrom().plus(settings.baseEvery())))) {
+        boolean due = (audit != null && isAuditing(files))
+                ? retention.isSuccessorDue(audit.base(), now())
+                : host.nanos().getAsLong() - baseAllowedAt >= 0;
+        if (base == null && due) {
             List<String> groups =
                     Objects.requireNonNull(replicas).survey().layout().groups();
             base = new BaseDownload(files, host.random().getAsInt(), groups, host.source());
@@ -307,15 +375,21 @@ public final class Archiver implements Closeable {
     /** Any replica may be the last one with an entry, so all get the pin. One that misses it gets the next. */
     private void pin(String timeline, Map<String, Long> indices) throws IOException {
         pinProblem = null;
+        String archiver = id();
         Map<String, Map<String, Long>> byNode = new LinkedHashMap<>();
         for (Replica replica : Objects.requireNonNull(replicas).survey().replicas()) {
             byNode.computeIfAbsent(replica.node(), node -> new LinkedHashMap<>())
                     .put(replica.group(), indices.getOrDefault(replica.group(), Long.MAX_VALUE));
         }
-        long millis = restorable == null ? 0 : restorable.toEpochMilli();
+        Moment moment = vouched();
+        long millis = moment == null ? 0 : Math.max(0, moment.time().toEpochMilli());
+        Duration age = Duration.ofNanos(moment == null ? 0 : host.nanos().getAsLong() - moment.nanos());
         var unused = new Lanes(host.requests()).run(byNode.entrySet(), stopping::get, node -> {
             try {
-                host.source().pin(node.getKey(), new Pins(timeline, node.getValue(), settings.interval(), millis));
+                host.source()
+                        .pin(
+                                node.getKey(),
+                                new Pins(archiver, timeline, node.getValue(), settings.interval(), millis, age));
             } catch (Unavailable failure) {
                 pinProblem = "A node does not keep its log for the archive. " + failure.getMessage();
             }
@@ -323,18 +397,27 @@ public final class Archiver implements Closeable {
         });
     }
 
-    private void noteRestorable(StoredTimeline files) {
-        Segment.Checkpoint checkpoint = files.lastCheckpoint();
-        if (checkpoint != null && files.currentBase() != null) {
-            restorable = checkpoint.began();
+    /** This may write a file, so it waits until the pruning has made room. */
+    private String id() throws IOException {
+        if (id == null) {
+            id = directory.archiverId(host.random());
+            host.listener().event("The nodes' metrics call this archiver " + id + ".");
         }
+        return id;
     }
 
-    private void report(@Nullable String problem) {
+    private void report(@Nullable String problem, @Nullable String skew) {
+        Instant restorable = restorable();
         StringBuilder text = new StringBuilder(
                 restorable == null ? "There is no new restorable time yet." : "Restorable until " + restorable + ".");
         if (writer != null) {
             text.append(String.format(Locale.ROOT, " Copied %,d bytes of entries.", writer.writtenBytes()));
+        }
+        if (audit != null && !audit.isTrusted()) {
+            text.append(" Checking the files since the newest base.");
+        }
+        if (skew != null) {
+            text.append(' ').append(skew);
         }
         if (base != null) {
             text.append(' ').append(base.progress());
@@ -355,6 +438,12 @@ public final class Archiver implements Closeable {
         return one.isAfter(other) ? one : other;
     }
 
+    private void cancelAudit() {
+        if (audit != null) {
+            audit.cancel();
+        }
+    }
+
     private void closeTimeline() throws IOException {
         if (base != null) {
             base.discard();
@@ -369,6 +458,7 @@ public final class Archiver implements Closeable {
     /** Discards unfinished files, and unlocks the directory. The pins stay, so that a restart finds its entries. */
     @Override
     public void close() throws IOException {
+        cancelAudit();
         try (directory) {
             closeTimeline();
         }

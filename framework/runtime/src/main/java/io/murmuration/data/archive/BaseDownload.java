@@ -95,6 +95,10 @@ final class BaseDownload {
         problem = replicas.unavailable(group, failures).getMessage();
     }
 
+    long firstSegment() {
+        return firstSegment;
+    }
+
     Download of(String group) {
         return Objects.requireNonNull(done.get(group));
     }

@@ -14,6 +14,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -82,21 +83,36 @@ public record SegmentFile(Path timeline, long sequence, long hash) {
     /** Reads and verifies a chunk that the description lists. */
     public List<Entry> entries(Segment.Chunk chunk) throws IOException {
         Blocks.Builder bytes = new Blocks.Builder(Long.MAX_VALUE);
-        CRC32C checksum = new CRC32C();
         try (FileChannel file = open()) {
-            for (int at = 0; at < chunk.bytes(); at += Blocks.BLOCK_BYTES) {
-                byte[] block = read(file, chunk.offset() + at, Math.min(Blocks.BLOCK_BYTES, chunk.bytes() - at));
-                checksum.update(block);
-                bytes.add(Blocks.of(block));
-            }
-        }
-        if ((int) checksum.getValue() != chunk.checksum()) {
-            throw new DamagedFile(path(), "is corrupt: the checksum of its entries does not match");
+            verify(file, chunk, block -> bytes.add(Blocks.of(block)));
         }
         try {
             return ArchivedEntries.fromBlocks(bytes.build());
         } catch (MalformedException unknown) {
             throw new IOException(path() + " cannot be read by this build. " + unknown.getMessage(), unknown);
+        }
+    }
+
+    /** Verifies the checksums of all chunks, without keeping any in the heap. */
+    void verifyEntries(Segment segment) throws IOException {
+        try (FileChannel file = open()) {
+            for (Segment.Part part : segment.parts()) {
+                for (Segment.Chunk chunk : part.chunks()) {
+                    verify(file, chunk, block -> {});
+                }
+            }
+        }
+    }
+
+    private void verify(FileChannel file, Segment.Chunk chunk, Consumer<byte[]> blocks) throws IOException {
+        CRC32C checksum = new CRC32C();
+        for (int at = 0; at < chunk.bytes(); at += Blocks.BLOCK_BYTES) {
+            byte[] block = read(file, chunk.offset() + at, Math.min(Blocks.BLOCK_BYTES, chunk.bytes() - at));
+            checksum.update(block);
+            blocks.accept(block);
+        }
+        if ((int) checksum.getValue() != chunk.checksum()) {
+            throw new DamagedFile(path(), "is corrupt: the checksum of its entries does not match");
         }
     }
 

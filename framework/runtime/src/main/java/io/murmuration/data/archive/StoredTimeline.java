@@ -2,7 +2,6 @@ package io.murmuration.data.archive;
 
 import io.murmuration.BackupInfo;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -13,7 +12,6 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,32 +76,12 @@ final class StoredTimeline {
             try {
                 Segment segment = file.describe();
                 if (last == null) {
-                    verifyEntries(file, segment);
                     last = segment;
                     lastHash = file.hash();
                 }
                 checkpoint = segment.checkpoint();
             } catch (DamagedFile damaged) {
                 warnings.accept(damaged.getMessage() + " Run murmuration check-backup to see what can be restored.");
-            }
-        }
-    }
-
-    private static void verifyEntries(SegmentFile file, Segment segment) throws IOException {
-        byte[] buffer = new byte[64 << 10];
-        for (Segment.Part part : segment.parts()) {
-            for (Segment.Chunk chunk : part.chunks()) {
-                CRC32C checksum = new CRC32C();
-                try (InputStream in = Files.newInputStream(file.path())) {
-                    long skipped = in.skip(chunk.offset());
-                    for (int at = 0; at < chunk.bytes() && skipped == chunk.offset(); at += buffer.length) {
-                        checksum.update(
-                                buffer, 0, in.readNBytes(buffer, 0, Math.min(buffer.length, chunk.bytes() - at)));
-                    }
-                }
-                if ((int) checksum.getValue() != chunk.checksum()) {
-                    throw new DamagedFile(file.path(), "is corrupt: the checksum of its entries does not match");
-                }
             }
         }
     }
@@ -152,7 +130,8 @@ final class StoredTimeline {
         return name.matches() ? Long.parseLong(name.group(1)) : 0;
     }
 
-    private boolean hasBackups(Segment.Base base) throws IOException {
+    /** Any thread may call this. */
+    boolean hasBackups(Segment.Base base) throws IOException {
         for (BackupInfo info : base.groups()) {
             Path file = ArchivePaths.backup(ArchivePaths.base(path, base.id()), info.group());
             if (!Files.isRegularFile(file) || Files.size(file) != info.bytes()) {
@@ -186,7 +165,7 @@ final class StoredTimeline {
         return path.getFileName().toString().substring(ArchivePaths.TIMELINE_PREFIX.length());
     }
 
-    /** The newest intact segment. */
+    /** The newest segment with an intact description. */
     @Nullable
     Segment last() {
         return last;
@@ -215,42 +194,35 @@ final class StoredTimeline {
         }
     }
 
-    /** The base from which the newest checkpoint can be restored, or null. */
-    @Nullable
-    NamedBase currentBase() {
-        NamedBase newest = newestBaseAt(Instant.MAX);
-        return newest != null && newest.base().firstSegment() >= unbrokenFrom ? newest : null;
+    /** Oldest first. */
+    List<NamedBase> bases() {
+        return List.copyOf(bases);
     }
 
-    @Nullable
-    NamedBase newestBaseAt(Instant time) {
-        return bases.stream()
-                .filter(base -> !base.usableFrom().isAfter(time))
-                .reduce((older, newer) -> newer)
-                .orElse(null);
+    /** Any thread may call this. */
+    Interval.Base filesOf(NamedBase named) {
+        return new Interval.Base(
+                ArchivePaths.base(path, named.base().id()), named.base().groups());
     }
 
-    /** Checks that a base still has its backups and segments, before others are deleted. If not, it is forgotten. */
-    boolean verify(NamedBase named) throws IOException {
+    /** A damaged base replaces no other. Its files go when a later one replaces them. */
+    void forget(NamedBase damaged) {
+        bases.remove(damaged);
+    }
+
+    /** Whether a base still has its backups, and the segments that make it usable. */
+    boolean hasFiles(NamedBase named) throws IOException {
         long first = named.base().firstSegment();
         long present = ArchivePaths.segments(path).stream()
                 .mapToLong(SegmentFile::sequence)
                 .filter(sequence -> sequence >= first && sequence <= named.sequence())
                 .distinct()
                 .count();
-        boolean complete = present == named.sequence() - first + 1 && hasBackups(named.base());
-        if (!complete) {
-            bases.remove(named);
-        }
-        return complete;
+        return present == named.sequence() - first + 1 && hasBackups(named.base());
     }
 
     boolean hasFilesBefore(NamedBase kept) {
-        return firstSequence < kept.base().firstSegment() || hasBaseBefore(kept);
-    }
-
-    boolean hasBaseBefore(NamedBase kept) {
-        return bases.indexOf(kept) > 0;
+        return firstSequence < kept.base().firstSegment();
     }
 
     void deleteBefore(NamedBase kept) throws IOException {

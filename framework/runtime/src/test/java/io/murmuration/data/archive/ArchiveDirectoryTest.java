@@ -10,9 +10,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how an archiver prunes its directory, and what it does with one that it finds. */
 class ArchiveDirectoryTest {
@@ -56,17 +59,67 @@ class ArchiveDirectoryTest {
         assertThat(rig.files(".*segment")).hasSizeLessThan(17);
     }
 
-    @Test
-    void aClockThatJumpsAheadDoesNotPruneTheRetention() throws IOException {
-        restartWith(Duration.ofSeconds(40), Duration.ofDays(1));
-        work(12);
+    @ParameterizedTest(name = "archiver {0} s, nodes {1} s, with a restart: {2}")
+    @CsvSource({
+        "31536000, 0, false", "31536000, 0, true", "90, 0, false", "90, 0, true",
+        "0, 31536000, false", "0, 31536000, true", "0, -31536000, false", "31536000, 31536000, false"
+    })
+    void aClockThatJumpsNeitherPrunesTheRetentionNorEndsThePruning(long own, long nodes, boolean restarts)
+            throws IOException {
+        restartWith(Duration.ofSeconds(40), RETENTION);
+        work(10);
         Instant oldest = rig.archive().intervals().get(0).from();
-
-        cluster.clock = () -> rig.now.minus(Duration.ofDays(365));
-        rig.now = rig.now.plus(Duration.ofDays(365));
+        cluster.clock = () -> rig.now.plusSeconds(nodes - own);
+        rig.now = rig.now.plusSeconds(own);
+        if (restarts) {
+            rig.close();
+        }
         work(6);
-
         assertThat(rig.archive().intervals().get(0).from()).isEqualTo(oldest);
+        assertThat(rig.progress.contains("clock is")).isEqualTo(own != nodes);
+
+        work(20);
+        assertThat(rig.files("base-.*")).hasSizeLessThan(5);
+    }
+
+    @Test
+    void aClockThatRunsSlowlyPostponesNoBase() throws IOException {
+        restartWith(Duration.ofSeconds(40), Duration.ofDays(1));
+        for (int i = 0; i < 12; i++) {
+            rig.now = rig.now.minusSeconds(9);
+            work(1);
+        }
+
+        assertThat(rig.archive().bases()).hasSize(3);
+    }
+
+    @Test
+    void theReportedAgeGrowsWhileNothingIsArchivedWhateverTheClockShows() throws IOException {
+        work(3);
+        cluster.second.hasQuorum = false;
+        rig.now = rig.now.plusSeconds(3_600);
+        work(3);
+
+        assertThat(cluster.pins.get("a").age()).isEqualTo(INTERVAL.multipliedBy(3));
+    }
+
+    @Test
+    void anArchiverKeepsItsIdAndACopyGetsAnother(@TempDir Path copy) throws IOException {
+        work(2);
+        String id = cluster.pins.get("a").archiver();
+        rig.close();
+        cluster.second.id = UUID.randomUUID();
+        work(3);
+        assertThat(cluster.pins.get("a").archiver()).isEqualTo(id).matches(ArchiveSource.Pins.ARCHIVER);
+
+        Path other = copy.resolve("archive");
+        rig.copyTo(other);
+        Files.copy(rig.out.resolve(".lock"), other.resolve(".lock"));
+        try (ArchiverRig second = new ArchiverRig(cluster, other)) {
+            second.now = rig.now;
+            second.rounds(1);
+        }
+        assertThat(cluster.pins.get("a").archiver()).isNotEqualTo(id);
     }
 
     @Test
@@ -90,11 +143,20 @@ class ArchiveDirectoryTest {
 
     @Test
     void aBaseThatHasLostAFileReplacesNoOther() throws IOException {
+        requireOlderBaseKept(FileAuditTest.Harm.DELETED);
+    }
+
+    @Test
+    void aCorruptBaseReplacesNoOther() throws IOException {
+        requireOlderBaseKept(FileAuditTest.Harm.LAST_BYTE);
+    }
+
+    private void requireOlderBaseKept(FileAuditTest.Harm harm) throws IOException {
         restartWith(Duration.ofSeconds(40), RETENTION);
-        work(8);
+        work(12);
         Instant from = rig.archive().intervals().get(0).from();
-        Files.delete(rig.files("s-1.backup").get(1));
-        work(11);
+        harm.apply(rig.files("s-1.backup").get(1));
+        work(7);
 
         assertThat(rig.archive().intervals()).extracting(Interval::from).containsExactly(from);
     }
@@ -111,35 +173,6 @@ class ArchiveDirectoryTest {
 
         assertThat(rig.files("base-.*")).hasSize(1);
         rig.assertCurrent();
-    }
-
-    @Test
-    void aCorruptLastSegmentIsCopiedAgain() throws IOException {
-        work(4);
-        rig.close();
-        Path last = rig.files(".*segment").get(3);
-        byte[] bytes = Files.readAllBytes(last);
-        bytes[2] ^= 1;
-        Files.write(last, bytes);
-        work(1);
-
-        assertThat(rig.events).anyMatch(event -> event.contains("is corrupt"));
-        assertThat(rig.segments(0))
-                .filteredOn(segment -> segment.sequence() == 4)
-                .extracting(segment -> segment.parts().get(0).last().index())
-                .contains((long) cluster.first.entries.size());
-    }
-
-    @Test
-    void aMissingSegmentCallsForANewBase() throws IOException {
-        work(5);
-        rig.close();
-        Files.delete(rig.files(".*segment").get(2));
-        work(1);
-        assertThat(rig.archiver().restorable()).isNull();
-
-        work(1);
-        assertThat(rig.archive().intervals()).extracting(Interval::until).contains(rig.now);
     }
 
     @Test

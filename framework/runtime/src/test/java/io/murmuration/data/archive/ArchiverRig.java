@@ -25,10 +25,12 @@ final class ArchiverRig implements Archiver.Listener, Closeable {
     final Path out;
     final List<String> events = new ArrayList<>();
     final Queue<Runnable> downloads = new ArrayDeque<>();
+    final Queue<Runnable> checks = new ArrayDeque<>();
     Archiver.Settings settings = new Archiver.Settings("s", INTERVAL, Duration.ofDays(1), Duration.ofDays(7), 1 << 20);
     Instant now = Instant.parse("2030-01-01T00:00:00Z");
     String progress = "";
     boolean downloadsWait;
+    boolean checksWait;
     private Archiver archiver;
     private long nanos;
     private int ids;
@@ -51,9 +53,24 @@ final class ArchiverRig implements Archiver.Listener, Closeable {
                     out,
                     settings,
                     new Archiver.Host(
-                            cluster, () -> now, () -> nanos, () -> ++ids, Runnable::run, downloads::add, this));
+                            cluster,
+                            () -> now,
+                            () -> nanos,
+                            () -> ++ids,
+                            Runnable::run,
+                            downloads::add,
+                            this::check,
+                            this));
         }
         return archiver;
+    }
+
+    private void check(Runnable task) {
+        if (checksWait) {
+            checks.add(task);
+        } else {
+            task.run();
+        }
     }
 
     /** Runs a step after each interval. */

@@ -1,12 +1,16 @@
 package io.murmuration.data.archive;
 
-import io.murmuration.BackupInfo;
+import io.murmuration.actor.format.BackupFormat;
 import io.murmuration.core.log.ArchiveReads;
+import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Epoch;
 import io.murmuration.core.model.Lineage;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.SnapshotRpc.Held;
+import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,6 +92,7 @@ final class ScriptedCluster implements ArchiveSource {
     final Set<String> withoutBackups = new HashSet<>();
     Layout layout = new Layout(2, List.of("s-0", "s-1"), "s-placement");
     long retainableBytes = Long.MAX_VALUE;
+    int stateBytes = 8;
     boolean diskIsFull;
 
     /** Runs during each request. */
@@ -119,7 +124,7 @@ final class ScriptedCluster implements ArchiveSource {
             }
         }
         return new Survey(
-                layout, replicas, down.stream().map(node -> node + " is down.").toList());
+                layout, replicas, down.stream().map(node -> node + " is down.").toList(), clock.get());
     }
 
     @Override
@@ -161,8 +166,12 @@ final class ScriptedCluster implements ArchiveSource {
             throw new Unavailable("It is busy.");
         }
         backups.add(replica.group());
-        Files.write(file, new byte[8]);
-        return new Download(
-                new BackupInfo(replica.group(), log.id.toString(), log.entries.size(), clock.get(), 8), log.end());
+        Blocks state = Blocks.of(new byte[stateBytes]);
+        SnapshotId id = new SnapshotId(new Peer(replica.node(), log.id), log.entries.size(), state.checksum());
+        Held held = new Held(id, log.idAt(log.entries.size()), state.size());
+        var backup = BackupFormat.write(
+                replica.group(), log.id, held, state, clock.get().toEpochMilli());
+        Files.write(file, backup.file().joined());
+        return new Download(backup.info(), log.end());
     }
 }

@@ -42,7 +42,7 @@ final class ArchiverProcess implements Archiver.Listener, Closeable {
         }
     }
 
-    /** A step has reported a new restorable time, and ended when the archiver's clock showed {@code ended}. */
+    /** A step has reported a new restorable time, and the archiver's clock has shown at most {@code ended} in it. */
     record Promise(Instant restorable, Instant ended, Window step) {}
 
     /** Unwinds the stack of a dead process. */
@@ -91,8 +91,9 @@ final class ArchiverProcess implements Archiver.Listener, Closeable {
         this.settings = new Archiver.Settings(
                 simulation.service().name(),
                 Duration.ofNanos(HASTE * random.between(timeout / 2, 3 * timeout)),
-                Duration.ofNanos(random.between(4 * timeout, 60 * timeout)),
-                Duration.ofNanos(random.chance(0.3) ? random.between(timeout, 20 * timeout) : 100_000 * timeout),
+                Duration.ofNanos(HASTE * random.between(4 * timeout, 60 * timeout)),
+                Duration.ofNanos(
+                        HASTE * (random.chance(0.3) ? random.between(timeout, 20 * timeout) : 100_000 * timeout)),
                 random.chance(0.2) ? 1_000 : Archiver.Settings.SEGMENT_BYTES);
         this.host = new Archiver.Host(
                 new SimArchiveSource(simulation, layout, this::await, counts),
@@ -101,6 +102,7 @@ final class ArchiverProcess implements Archiver.Listener, Closeable {
                 random::nextInt,
                 Runnable::run,
                 downloads::add,
+                Runnable::run,
                 this);
         this.dueAt = random.around(4 * timeout);
         if (engine.profile().has(Fault.CLOCK_JUMP)) {
@@ -149,6 +151,7 @@ final class ArchiverProcess implements Archiver.Listener, Closeable {
             }
             if (dead) {
                 close();
+                replaceWithRemains();
                 dead = false;
                 dueAt = engine.now() + random.around(4 * timeout);
             }
@@ -185,11 +188,12 @@ final class ArchiverProcess implements Archiver.Listener, Closeable {
     }
 
     private void record(Window step, @Nullable Instant before) {
+        long shown = readings.stream().reduce(clock().toEpochMilli(), Math::max);
         readings.forEach(millis -> windows.merge(millis, step, Window::joined));
         readings.clear();
         Instant restorable = archiver == null ? null : archiver.restorable();
         if (restorable != null && !restorable.equals(before)) {
-            promises.add(new Promise(restorable, clock(), step));
+            promises.add(new Promise(restorable, Instant.ofEpochMilli(shown), step));
         }
     }
 
@@ -225,11 +229,10 @@ final class ArchiverProcess implements Archiver.Listener, Closeable {
     private Killed die() {
         engine.trace("the archiver dies");
         dead = true;
-        Path old = directory();
         deaths++;
-        try (Stream<Path> files = Files.walk(old)) {
+        try (Stream<Path> files = Files.walk(directory())) {
             for (Path file : files.toList()) {
-                Files.copy(file, directory().resolve(old.relativize(file)));
+                Files.copy(file, remains().resolve(directory().relativize(file)));
             }
         } catch (IOException e) {
             return fail(() -> {
@@ -239,8 +242,18 @@ final class ArchiverProcess implements Archiver.Listener, Closeable {
         return new Killed();
     }
 
+    /** The path stays the same, because the archiver's id depends on it. */
+    private void replaceWithRemains() throws IOException {
+        Files.move(directory(), root.resolve("unwound-" + deaths));
+        Files.move(remains(), directory());
+    }
+
+    private Path remains() {
+        return root.resolve("remains-" + deaths);
+    }
+
     Path directory() {
-        return root.resolve("archive-" + deaths);
+        return root.resolve("archive");
     }
 
     /** When the archiver's clock has shown a time of a checkpoint. */
@@ -253,11 +266,11 @@ final class ArchiverProcess implements Archiver.Listener, Closeable {
         return !promises.isEmpty() && promises.get(promises.size() - 1).step().began() >= time;
     }
 
-    /** What has been reported within the retention, if the clock can tell. */
+    /** What has been reported within the retention. After a restart, the nodes' clocks may confirm a wrong one. */
     List<Promise> retained() {
-        Instant oldest = clock().minus(settings.retention());
+        long oldest = engine.now() - settings.retention().toNanos() / HASTE;
         return promises.stream()
-                .filter(promise -> !jumped && promise.restorable().isAfter(oldest))
+                .filter(promise -> (!jumped || deaths == 0) && promise.step().began() > oldest)
                 .toList();
     }
 

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -75,11 +76,13 @@ final class SimArchiveSource implements ArchiveSource {
         List<Replica> replicas = new ArrayList<>();
         List<String> failures = new ArrayList<>();
         List<String> groups = layout.groups();
+        long clock = 0;
         for (SimProcess process : simulation.nodes()) {
             if (!process.isUp() || isLost()) {
                 failures.add(process.name() + " does not answer.");
                 continue;
             }
+            clock = Math.max(clock, process.first().millis());
             for (SimNode node : process.host.nodes()) {
                 String group = node.group().name();
                 if (groups.contains(group) && process.groups().replica(group) != null) {
@@ -94,7 +97,7 @@ final class SimArchiveSource implements ArchiveSource {
         if (failures.size() == simulation.nodes().size()) {
             throw new Unavailable("No node answers.");
         }
-        return new Survey(layout, replicas, failures);
+        return new Survey(layout, replicas, failures, Instant.ofEpochMilli(clock));
     }
 
     private boolean isAdded(SimNode node) {
