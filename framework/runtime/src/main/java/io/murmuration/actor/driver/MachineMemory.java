@@ -36,9 +36,6 @@ final class MachineMemory implements HeapQuota {
     /** A group with less than this fraction of its share may always grow, so that large ones do not block it. */
     private static final int RESERVED = 16;
 
-    /** Events in the heap count twice, so they take a quarter of the replica's share. */
-    private static final int FEED_PARTS = 8;
-
     private final Machine<?> core;
     private final ReplicaHost host;
     private final NodeMemory node;
@@ -85,7 +82,7 @@ final class MachineMemory implements HeapQuota {
         }
         FeedRows feed = core.appliedState().storedFeed();
         if (feed != null) {
-            feed.limitHeap(pool.share() / FEED_PARTS);
+            feed.limitHeap(FeedRows.heapBytesOf(pool.share()));
         }
         countData(latest);
         results.retain(core.appliedState().applied().index(), latest.applied().index());

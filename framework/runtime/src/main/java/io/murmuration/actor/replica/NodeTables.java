@@ -14,6 +14,7 @@ import io.murmuration.core.log.FoldedEntries;
 import io.murmuration.persistence.MurmurationStorage;
 import io.murmuration.persistence.directory.TableFolder;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -148,6 +150,21 @@ public final class NodeTables implements Extension {
             // The node has no tables, or the replica reports the fault when it opens them.
         }
         return checkpoints;
+    }
+
+    /** How many groups have files of rows, as all do after a restore, before their replicas have started. It blocks. */
+    long storedTables(String group) {
+        try (Stream<Path> tables = Files.list(directoryOf(group).resolveSibling(""))) {
+            return Math.max(1, tables.filter(NodeTables::hasFiles).count());
+        } catch (IOException | UncheckedIOException unreadable) {
+            // The replica reports the fault when it opens its own.
+            return 1;
+        }
+    }
+
+    private static boolean hasFiles(Path table) {
+        String[] names = table.toFile().list();
+        return names != null && names.length > 0;
     }
 
     private Path directoryOf(String group) {

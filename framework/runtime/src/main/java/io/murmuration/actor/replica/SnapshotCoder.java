@@ -4,6 +4,8 @@ import io.murmuration.GroupSettings;
 import io.murmuration.actor.SnapshotsMessage.Paused;
 import io.murmuration.actor.format.MalformedException;
 import io.murmuration.actor.format.SnapshotFormat;
+import io.murmuration.actor.memory.MemoryPool;
+import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Image;
@@ -24,6 +26,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -97,8 +100,10 @@ public record SnapshotCoder(
                 replica.group(),
                 replica.self().node(),
                 rows);
+        MemoryPool data = replica.memory().node().pool(MemoryUse.DATA);
+        LongSupplier share = () -> Math.min(data.share(), data.limit() / node.storedTables(replica.group()));
         TableSnapshots snapshots = new TableSnapshots(
-                new TableSnapshots.Settings(initial, codec, node.changes(), bytesMax, node.keyBytes(), progress),
+                new TableSnapshots.Settings(initial, codec, node.changes(), bytesMax, node.keyBytes(), progress, share),
                 heads,
                 node.filesOf(replica.group(), replica.settings()),
                 replica.memory().node().heap());

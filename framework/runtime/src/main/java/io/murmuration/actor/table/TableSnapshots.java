@@ -4,6 +4,8 @@ import io.murmuration.actor.memory.Heap;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.feed.FeedRows;
+import io.murmuration.core.apply.feed.NewestEvents;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.DiskLevel;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +50,7 @@ public final class TableSnapshots implements AutoCloseable {
      * @param bytesMax the limit of what the snapshot store keeps
      * @param keyBytesMax the disk space for the idempotency keys of all tables on the node
      * @param progress is told now and then how many rows of a stored snapshot have been loaded
+     * @param memoryShare the replica's share of the memory for data, once all of the node's replicas run. It may block
      */
     public record Settings(
             Object initial,
@@ -54,7 +58,18 @@ public final class TableSnapshots implements AutoCloseable {
             @Nullable ChangesBudget disk,
             long bytesMax,
             long keyBytesMax,
-            LongConsumer progress) {}
+            LongConsumer progress,
+            LongSupplier memoryShare) {
+        public Settings(
+                Object initial,
+                Codec codec,
+                @Nullable ChangesBudget disk,
+                long bytesMax,
+                long keyBytesMax,
+                LongConsumer progress) {
+            this(initial, codec, disk, bytesMax, keyBytesMax, progress, () -> Long.MAX_VALUE);
+        }
+    }
 
     private static final int PROGRESS_ROWS = 1_000_000;
 
@@ -75,6 +90,7 @@ public final class TableSnapshots implements AutoCloseable {
     private final List<WorkingTable> working = new ArrayList<>();
 
     private volatile boolean leftovers;
+    private volatile boolean droppedEvents;
     private boolean closed;
 
     public TableSnapshots(Settings settings, Heads heads, TableFiles files, Heap heap) {
@@ -113,8 +129,11 @@ public final class TableSnapshots implements AutoCloseable {
         return entities == null ? encoded : placed(tableOf(encoded)).placedIn(encoded);
     }
 
-    /** Does the same for the feed of a plain state. */
+    /** Does the same for the feed of a plain state, and replaces a snapshot whose events no other heap could take. */
     public void placeFeed(AppliedState<?> state) {
+        if (droppedEvents) {
+            state.wantSnapshot();
+        }
         RowTable feed = state.feedTable();
         if (feed != null) {
             state.replaceTable(placed(feed));
@@ -212,10 +231,7 @@ public final class TableSnapshots implements AutoCloseable {
     private RowTable load(Blocks snapshot, TableEnvelope envelope, long index, @Nullable WorkingTable disk) {
         String source = envelope.source();
         if (disk == null) {
-            try (HeapRows rows = new HeapRows(envelope, settings.bytesMax(), heap)) {
-                read(snapshot, envelope, index, rows);
-                return empty.holding(rows.nodes(), envelope.rowBytes());
-            }
+            return loadIntoHeap(snapshot, envelope, index);
         }
         if (source.isEmpty() || SourceRows.isFile(source)) {
             read(snapshot, envelope, index, disk::add);
@@ -225,6 +241,33 @@ public final class TableSnapshots implements AutoCloseable {
         }
         disk.holds(envelope.rowBytes());
         return empty.over(disk, envelope.rows(), envelope.rowBytes());
+    }
+
+    private RowTable loadIntoHeap(Blocks snapshot, TableEnvelope envelope, long index) {
+        NewestEvents events = eventsToLoad(envelope);
+        TableEnvelope expected = new TableEnvelope(
+                envelope.rows(), envelope.rowBytes() - events.excessBytes(), envelope.source(), envelope.head());
+        try (HeapRows rows = new HeapRows(expected, settings.bytesMax(), heap)) {
+            read(snapshot, envelope, index, row -> events.filter(row, rows));
+            droppedEvents = events.droppedBytes() > 0;
+            return empty.holding(rows.nodes(), envelope.rowBytes() - events.droppedBytes());
+        }
+    }
+
+    /** The rows of a source come from a restore or a disk, so their events may never have been in a heap. */
+    private NewestEvents eventsToLoad(TableEnvelope envelope) {
+        long bytesMax = envelope.source().isEmpty()
+                ? Long.MAX_VALUE
+                : Math.min(
+                        FeedRows.heapBytesOf(settings.memoryShare().getAsLong()),
+                        FeedRows.snapshotBytesOf(settings.bytesMax()));
+        if (envelope.rowBytes() <= bytesMax) {
+            return new NewestEvents();
+        }
+        try (SourceRows source = SourceRows.open(files, envelope.source());
+                RowCursor rows = source.cursor()) {
+            return new NewestEvents(rows, bytesMax, settings.bytesMax());
+        }
     }
 
     private void read(Blocks snapshot, TableEnvelope envelope, long index, Consumer<Row> each) {

@@ -253,7 +253,8 @@ public final class AppliedState<S> {
         }
     }
 
-    void wantSnapshot() {
+    /** Asks for a snapshot after the next entry. */
+    public void wantSnapshot() {
         wantsSnapshot = true;
     }
 

@@ -169,14 +169,23 @@ public final class FeedRows {
         return end().count() - first.count();
     }
 
+    /** What a replica with this share of the memory for data may keep. Events count twice, so they take a quarter. */
+    public static long heapBytesOf(long shareBytes) {
+        return shareBytes / 8;
+    }
+
+    /** Leaves most of the largest snapshot to the state. */
+    public static long snapshotBytesOf(long snapshotBytesMax) {
+        return Math.min(HEAP_BYTES_MAX, snapshotBytesMax / 4);
+    }
+
     /** Limits the events of a table in the heap to a part of the node's memory. */
     public void limitHeap(long bytes) {
         heapBytesMax = bytes;
     }
 
-    /** Leaves most of the largest snapshot to the state. */
     public void limitSnapshots(long bytes) {
-        snapshotBytesMax = Math.min(HEAP_BYTES_MAX, bytes / 4);
+        snapshotBytesMax = snapshotBytesOf(bytes);
     }
 
     /** The declared size, or less in the heap. */
