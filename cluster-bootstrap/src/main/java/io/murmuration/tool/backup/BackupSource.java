@@ -6,8 +6,8 @@ import io.murmuration.actor.StoredForms.SnapshotHead;
 import io.murmuration.actor.format.BackupFormat;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.RestorePoint;
+import io.murmuration.core.model.storage.SuccessorRecords;
 import io.murmuration.core.model.table.TablePrefix;
 import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.sharding.backup.BackupManifest;
@@ -98,7 +98,11 @@ public record BackupSource(
         long origin = UUID.nameUUIDFromBytes((facts + layout).getBytes(StandardCharsets.UTF_8))
                 .getMostSignificantBits();
         return new RestorePoint(
-                origin, last, members, head.members().featureLevel(), Predecessors.restoredFrom(head.group()));
+                origin,
+                last,
+                members,
+                head.members().featureLevel(),
+                SuccessorRecords.restoredFrom(head.members(), head.group(), head.last()));
     }
 
     /** Reads and verifies the file again. */

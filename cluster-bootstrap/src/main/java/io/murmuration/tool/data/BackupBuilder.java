@@ -11,6 +11,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Fork;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCounters;
@@ -206,6 +207,13 @@ final class BackupBuilder implements Item.Sink, Closeable {
     @Override
     public void stateWasEdited() {
         feedEnd.edited = true;
+    }
+
+    /** Spreads the forks over the new shards, because each stores only a few. An archive reads those of all. */
+    void continues(List<Fork> forks) {
+        for (int at = 0; at < forks.size(); at++) {
+            shards.get(at % shards.size()).forks.add(forks.get(at));
+        }
     }
 
     /** Whether the events and offsets that it has accepted are in the backup. */
@@ -454,6 +462,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
         Blocks head = NewShard.head(
                 id,
                 start,
+                List.of(),
                 application.codecOf(PlacementMachine.MACHINE).encodeState(map, Long.MAX_VALUE),
                 ManagedState.EMPTY);
         return NewBackupFile.write(file, group, id, start.last(), taken, out -> NewBackupFile.copy(head, out));

@@ -3,6 +3,7 @@ package io.murmuration.tool.data;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.BackupInfo;
+import io.murmuration.actor.StoredForms.SnapshotHead;
 import io.murmuration.core.apply.feed.EventRow;
 import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.feed.FeedTable;
@@ -12,8 +13,10 @@ import io.murmuration.core.apply.rows.RowFormat;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Fork;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.storage.SuccessorRecords;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCounters;
 import io.murmuration.data.BackupOutline;
@@ -42,8 +45,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -93,6 +98,19 @@ final class BackupReader {
         return shards.stream()
                 .map(shard -> shard.info().groupId() + shard.head().last())
                 .collect(Collectors.joining(" ", "", taken.toString()));
+    }
+
+    /** Where this backup has left the logs of its groups, after the forks that have led to them. */
+    List<Fork> forks() {
+        Set<Fork> earlier = new LinkedHashSet<>();
+        List<Fork> own = new ArrayList<>();
+        for (BackupSource shard : shards) {
+            SnapshotHead head = shard.head();
+            for (Fork fork : SuccessorRecords.forks(head.members(), head.group(), head.last())) {
+                (fork.group().equals(head.group()) ? own : earlier).add(fork);
+            }
+        }
+        return Stream.concat(earlier.stream(), own.stream()).toList();
     }
 
     void readInto(Item.Sink sink) throws IOException {

@@ -14,8 +14,10 @@ import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
+import io.murmuration.core.model.Fork;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCounters;
@@ -50,6 +52,7 @@ final class NewShard {
     final UUID id;
     final Item.Shard start;
     final RowLoader managed;
+    final List<Fork> forks = new ArrayList<>();
     final CellLayout.@Nullable Builder cells;
 
     @Nullable
@@ -144,6 +147,7 @@ final class NewShard {
                 ? head(
                         id,
                         start,
+                        forks,
                         empty.get(),
                         new ManagedState(start.version(), List.of(), List.of(), retention, List.of(), counters))
                 : plainHead(retention);
@@ -159,12 +163,14 @@ final class NewShard {
         });
     }
 
-    static Blocks head(UUID id, Item.Shard start, EncodedState state, ManagedState managed) {
+    static Blocks head(UUID id, Item.Shard start, List<Fork> forks, EncodedState state, ManagedState managed) {
         return SnapshotFormat.toBlocks(
                 new Snapshot(
                         id,
                         start.last(),
-                        Members.NONE.withFeatureLevel(start.featureLevel()),
+                        Members.NONE
+                                .withFeatureLevel(start.featureLevel())
+                                .withPredecessors(Predecessors.NONE.withForks(forks)),
                         start.timeMillis(),
                         start.elapsedMillis(),
                         start.timeMillis(),
@@ -193,6 +199,7 @@ final class NewShard {
         return head(
                 id,
                 start,
+                forks,
                 new EncodedState(state.serializer(), state.manifest(), Blocks.of(state.bytes())),
                 new ManagedState(
                         start.version(),

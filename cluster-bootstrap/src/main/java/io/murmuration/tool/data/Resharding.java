@@ -66,6 +66,7 @@ public final class Resharding implements AutoCloseable {
                                 origin -> backup.toString(),
                                 progress))) {
                     reader.readInto(new Tally(builder, progress));
+                    builder.continues(reader.forks());
                     warnings = builder.writeTo(directory.resolve("backup"));
                 }
                 return directory.resolve("backup");

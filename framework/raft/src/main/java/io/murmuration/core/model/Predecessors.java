@@ -10,8 +10,12 @@ import java.util.UUID;
  * @param groups their ids, the immediate predecessor last; at most {@link #GROUPS_MAX}
  * @param superseded whether they must stop. That is so after a recovery, but not after a restore, which may be a copy
  *     of a running group
+ * @param forks the latest 32 of all restores and recoveries that have led to the state, oldest first. They are recorded
+ *     from feature level 8, and only tell an archive what was discarded
  */
-public record Predecessors(List<UUID> groups, boolean superseded) {
+public record Predecessors(List<UUID> groups, boolean superseded, List<Fork> forks) {
+    private static final int FORKS_MAX = 32;
+
     /** The number of consecutive recoveries that are remembered. */
     public static final int GROUPS_MAX = 16;
 
@@ -21,6 +25,21 @@ public record Predecessors(List<UUID> groups, boolean superseded) {
     /** Drops the oldest groups beyond the bound. */
     public Predecessors {
         groups = List.copyOf(groups.subList(Math.max(0, groups.size() - GROUPS_MAX), groups.size()));
+        forks = List.copyOf(forks.subList(Math.max(0, forks.size() - FORKS_MAX), forks.size()));
+    }
+
+    /** Creates predecessors without forks. */
+    public Predecessors(List<UUID> groups, boolean superseded) {
+        this(groups, superseded, List.of());
+    }
+
+    /**
+     * {@return these predecessors with other forks}
+     *
+     * @param others the forks, oldest first
+     */
+    public Predecessors withForks(List<Fork> others) {
+        return new Predecessors(groups, superseded, others);
     }
 
     /**

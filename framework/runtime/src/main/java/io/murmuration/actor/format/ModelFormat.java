@@ -5,11 +5,14 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Fork;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.OrderId;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.RestorePoint;
+import java.util.List;
+import java.util.UUID;
 
 /**
  * The binary formats of the values that messages and stored records share. A change here requires a new version of
@@ -21,6 +24,10 @@ final class ModelFormat {
 
     private static final int HAS_PREDECESSORS = 2;
     private static final int HAS_MACHINE_VERSION = 4;
+
+    // The flags of predecessors.
+    private static final int SUPERSEDED = 1;
+    private static final int HAS_FORKS = 2;
 
     private ModelFormat() {}
 
@@ -78,7 +85,7 @@ final class ModelFormat {
             out.number(members.featureLevel());
         }
         if (members.featureLevel() >= FeatureLevel.LINEAGE) {
-            boolean succeeds = !members.predecessors().isEmpty();
+            boolean succeeds = !members.predecessors().equals(Predecessors.NONE);
             boolean versioned = members.machineVersion() > 0;
             out.octet((members.deleted() ? DELETED : 0)
                     | (succeeds ? HAS_PREDECESSORS : 0)
@@ -121,11 +128,26 @@ final class ModelFormat {
 
     static void write(BinaryOutput out, Predecessors predecessors) {
         out.list(predecessors.groups(), BinaryOutput::uuid);
-        out.flag(predecessors.superseded());
+        boolean forked = !predecessors.forks().isEmpty();
+        out.octet((predecessors.superseded() ? SUPERSEDED : 0) | (forked ? HAS_FORKS : 0));
+        if (forked) {
+            out.list(predecessors.forks(), (to, fork) -> {
+                to.uuid(fork.group());
+                write(to, fork.last());
+            });
+        }
     }
 
     static Predecessors predecessors(BinaryInput in) {
-        return new Predecessors(in.list(BinaryInput::uuid), in.flag());
+        List<UUID> groups = in.list(BinaryInput::uuid);
+        int flags = in.octet();
+        if (flags > (SUPERSEDED | HAS_FORKS)) {
+            throw new MalformedException("The flags " + flags + " of a group's predecessors are unknown.");
+        }
+        return new Predecessors(
+                groups,
+                (flags & SUPERSEDED) != 0,
+                (flags & HAS_FORKS) == 0 ? List.of() : in.list(from -> new Fork(from.uuid(), entryId(from))));
     }
 
     static void write(BinaryOutput out, RestorePoint point) {

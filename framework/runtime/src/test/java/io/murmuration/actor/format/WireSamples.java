@@ -14,6 +14,7 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Epoch;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Fork;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Lineage;
@@ -479,6 +480,11 @@ public final class WireSamples {
                 "PrefixDropped of a recovered group",
                 new StoreRecord.PrefixDropped(
                         new StoreRecord.Base(GROUP, N1.incarnation(), THREE, point.members(THREE), cast, last)));
+        Predecessors forked = Predecessors.restoredFrom(GROUP).withForks(List.of(new Fork(GROUP, last)));
+        records.put(
+                "Restored with a fork",
+                new StoreRecord.Restored(
+                        new RestorePoint(-7, last, List.of("n1"), FeatureLevel.BOUNDED_REPLIES, forked)));
         return records;
     }
 }

@@ -5,7 +5,6 @@ import io.murmuration.core.apply.Image;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.storage.SuccessorRecords;
@@ -100,7 +99,7 @@ final class RestoreIncident extends SuccessorIncident {
                 advance(backup.last().index(), backup.last().term()),
                 names(members),
                 backup.members().featureLevel(),
-                Predecessors.restoredFrom(original));
+                SuccessorRecords.restoredFrom(backup.members(), original, backup.last()));
     }
 
     /** Starts a member with no data, with another restore or with its old data. No group may start meanwhile. */

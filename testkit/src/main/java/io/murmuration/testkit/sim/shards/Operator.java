@@ -5,7 +5,6 @@ import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.Snapshot;
@@ -188,7 +187,7 @@ final class Operator {
                 new EntryId(last.index() + ADVANCE, last.term() + 1),
                 names(members),
                 backup.content().members().featureLevel(),
-                Predecessors.restoredFrom(backup.group()));
+                SuccessorRecords.restoredFrom(backup.content().members(), backup.group(), last));
         for (SimProcess member : members) {
             SuccessorDisk.restore(
                     member.node(shard),

@@ -3,12 +3,15 @@ package io.murmuration.core.model.storage;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Fork;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.StoreRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -34,8 +37,29 @@ public final class SuccessorRecords {
      */
     public static RestorePoint recoveryPoint(Recovered survivor, String node, long origin, EntryId start) {
         Members old = survivor.members();
-        Predecessors predecessors = old.predecessors().recovering(Objects.requireNonNull(survivor.group()));
+        UUID group = Objects.requireNonNull(survivor.group());
+        Predecessors predecessors = old.predecessors().recovering(group).withForks(forks(old, group, survivor.last()));
         return new RestorePoint(origin, start, List.of(node), old.featureLevel(), predecessors);
+    }
+
+    /** {@return the predecessors of a group that is restored from a backup with this header} */
+    public static Predecessors restoredFrom(Members members, UUID group, EntryId last) {
+        return Predecessors.restoredFrom(group).withForks(forks(members, group, last));
+    }
+
+    /**
+     * Returns the forks of a state that keeps a group's log up to an entry. A backup from an archive already has that
+     * fork, because its own index is higher.
+     *
+     * @return none below feature level 8, where earlier releases could not read them
+     */
+    public static List<Fork> forks(Members members, UUID group, EntryId last) {
+        List<Fork> all = new ArrayList<>(members.predecessors().forks());
+        if (members.featureLevel() >= FeatureLevel.BOUNDED_REPLIES
+                && all.stream().noneMatch(fork -> fork.group().equals(group))) {
+            all.add(new Fork(group, last));
+        }
+        return all;
     }
 
     /**
