@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -112,6 +113,8 @@ final class RestoreToTimeIT {
                 .map(command -> command.path("value").path("cents").asLong())
                 .containsExactly(100L, 30L, 666L, 5L);
         assertThat(changes.get(2).path("values").findValuesAsText("cents")).containsExactlyInAnyOrder("130", "796");
+        assertThat(changes.findValues("before")).hasSize(2).allMatch(before -> before.has("absent"));
+        checkReplacedValues(changes.get(2).path("time").asText());
         // The credit of 30 is undone only together with the payment that has sent it.
         JsonNode payment = CommandRun.of("entity", "history", "bob", "--archive", archive(), "--json")
                 .exits(0)
@@ -159,6 +162,59 @@ final class RestoreToTimeIT {
         assertThat(delivered).contains(pending).hasSize(3);
         checkSecondRestore(until);
         checkRefusals(until);
+    }
+
+    /** Only the base has the first balance of bob, and only changes that are not listed have those of ann. */
+    private void checkReplacedValues(String mistake) {
+        assertThat(CommandRun.of("entity", "history", "bob", "--archive", archive())
+                        .exits(0)
+                        .out())
+                .containsOnlyOnce("before: Account {\"cents\":50}");
+        for (String option : List.of("--limit=2", "--from=" + mistake)) {
+            JsonNode first = CommandRun.of("entity", "history", "ann", "--archive", archive(), option, "--json")
+                    .exits(0)
+                    .json()
+                    .at("/changes/0/values");
+            assertThat(first.findValues("before"))
+                    .map(before -> before.at("/value/cents").asLong())
+                    .containsExactlyInAnyOrder(130L, 100L);
+        }
+    }
+
+    @Test
+    void theArchiveKnowsWhatAReshardedBackupHasDiscarded() throws Exception {
+        try (AdminNodes nodes = new AdminNodes(Files.createDirectory(root.resolve("old")), "n1")) {
+            GroupClient bank = start(nodes, true);
+            ArchiveFollower follower = new ArchiveFollower(nodes, "n1", archive());
+            follower.awaitNow();
+            result(bank.ask(new Deposit("ann", 100), LONG));
+            nodes.run("n1", "backup --service bank --out", backup().toString()).exits(0);
+            result(bank.ask(new Deposit("ann", 666), LONG));
+            follower.awaitNow();
+            follower.stop();
+        }
+        Path directory = Files.createDirectory(root.resolve("new"));
+        CommandRun.of(
+                        "restore",
+                        backup(),
+                        "--data-dir",
+                        directory.resolve("n1"),
+                        "--node=n1",
+                        "--members=n1",
+                        "--shards=2",
+                        "--definition=" + getClass().getName() + ".machine")
+                .exits(0);
+        try (AdminNodes nodes = new AdminNodes(directory, "n1")) {
+            MurmurationNode node = nodes.start("n1", nodes.seedOption());
+            result(node.start(ShardedGroup.of("bank", machine(), new ShardSettings(2, 1))
+                            .handling(Mail.class, this::send))
+                    .ready());
+            ArchiveFollower follower = new ArchiveFollower(nodes, "n1", archive());
+            follower.awaitNow();
+            follower.stop();
+        }
+
+        assertThat(history().exits(0).json().findValuesAsText("fate")).containsExactly("kept", "discarded");
     }
 
     /** Returns the index of the last deposit. */
@@ -259,7 +315,21 @@ final class RestoreToTimeIT {
                 .contains("unknown unarchived", "command again")
                 .filteredOn("pending early"::equals)
                 .hasSize(2);
-        assertThat(restored.path("warnings").toString()).contains("lacks the effects that were delivered between");
+        assertThat(restored.path("warnings").toString())
+                .contains("lacks the effects that were delivered between")
+                .doesNotContain("back commands");
+        JsonNode changes = history().exits(0).json().path("changes");
+        assertThat(changes.findValuesAsText("fate")).containsExactly("kept", "kept", "discarded", "discarded");
+        assertThat(CommandRun.of(
+                                "restore",
+                                archive(),
+                                "--until",
+                                changes.at("/3/restoreUntil").asText(),
+                                "--out",
+                                root.resolve("revived"))
+                        .exits(0)
+                        .err())
+                .contains("Warning: This backup brings back commands", "the last time without them is --until");
     }
 
     private void checkRefusals(String until) throws IOException {

@@ -64,7 +64,8 @@ final class ArchiveRoutes {
                                 found.mark().index(),
                                 found.mark().term(),
                                 found.mark().nonce(),
-                                found.readiness().name())));
+                                found.readiness().name(),
+                                found.epochs())));
     }
 
     CompletionStage<HttpResponse> entries(String group, RequestBody body) {

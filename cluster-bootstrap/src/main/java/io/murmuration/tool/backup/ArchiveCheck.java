@@ -3,8 +3,10 @@ package io.murmuration.tool.backup;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.data.archive.Archive;
+import io.murmuration.data.archive.Cut;
 import io.murmuration.data.archive.DamagedFile;
 import io.murmuration.data.archive.Interval;
+import io.murmuration.data.archive.Intervals;
 import io.murmuration.data.archive.LogReplay;
 import io.murmuration.data.archive.Segment;
 import io.murmuration.data.archive.SegmentFile;
@@ -52,6 +54,7 @@ final class ArchiveCheck {
                     .put("from", interval.from().toString())
                     .put("until", interval.until().toString())
                     .put("cause", interval.timeline().cause());
+            addRemarks(archive, interval, (ObjectNode) spans.get(spans.size() - 1), output);
             previous = interval;
         }
         problems.stream().limit(PRINTED_PROBLEMS_MAX).forEach(problem -> output.line("  %s", problem));
@@ -60,6 +63,26 @@ final class ArchiveCheck {
         }
         problems.forEach(json.put("intact", problems.isEmpty()).putArray("problems")::add);
         return problems.isEmpty();
+    }
+
+    /** What a restore of some of its times needs, brings back or leaves out. */
+    private static void addRemarks(Archive archive, Interval interval, ObjectNode json, Output output)
+            throws IOException {
+        Intervals intervals = new Intervals(archive, null);
+        List<String> remarks = new ArrayList<>();
+        if (intervals.isAmbiguous(interval)) {
+            remarks.add("Another history has some of these times too, so pass --timeline " + interval.name() + ".");
+        }
+        String revival = intervals.revival(Cut.at(interval, interval.until()));
+        if (revival != null) {
+            remarks.add("Its last time " + revival + ".");
+        }
+        String tail = intervals.tailOf(interval);
+        if (!tail.isEmpty()) {
+            remarks.add(tail.strip());
+        }
+        remarks.forEach(remark -> output.line("    %s", remark));
+        remarks.forEach(json.putArray("remarks")::add);
     }
 
     private static void readSegments(Archive archive, TimedProgress progress) throws IOException {

@@ -206,7 +206,8 @@ final class HttpArchiveSource implements ArchiveSource {
             return new Position(
                     found.groupId(),
                     new Mark(found.index(), found.term(), found.nonce()),
-                    Readiness.valueOf(found.readiness()));
+                    Readiness.valueOf(found.readiness()),
+                    Objects.requireNonNullElse(found.epochs(), List.of()));
         } catch (IllegalArgumentException unknown) {
             throw CommandException.unusable("Group " + group + " reports " + found.readiness()
                     + ", which this command does not know. Use the murmuration command of the nodes' release.");

@@ -10,6 +10,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.data.archive.Cut;
+import io.murmuration.data.archive.Discarded;
 import io.murmuration.data.archive.Interval;
 import io.murmuration.data.archive.LogCursor;
 import io.murmuration.data.archive.LogReplay;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +54,7 @@ final class EntityHistory {
             Interval interval,
             String group,
             long index,
+            Discarded.Fate fate,
             long timeMillis,
             Instant restoreUntil,
             String trigger,
@@ -62,15 +65,22 @@ final class EntityHistory {
         long bytes() {
             return command.size()
                     + values.stream()
-                            .mapToLong(each ->
-                                    each.value() == null ? 0 : each.value().size())
+                            .mapToLong(each -> sizeOf(each.value()) + sizeOf(each.before()))
                             .sum();
+        }
+
+        private static long sizeOf(@Nullable Encoded value) {
+            return value == null ? 0 : value.size();
         }
     }
 
-    /** The new value of the entity, which has no table and row, or of one of its rows. A deletion has none. */
+    /** The new and the replaced value of the entity, which has no table and row, or of a row. Null means absent. */
     record Value(
-            String kind, String table, String row, @Nullable Encoded value) {}
+            String kind,
+            String table,
+            String row,
+            @Nullable Encoded value,
+            @Nullable Encoded before) {}
 
     final ArrayDeque<Item> items = new ArrayDeque<>();
 
@@ -87,11 +97,12 @@ final class EntityHistory {
     }
 
     void add(Interval interval) throws IOException {
-        Interval.Base base = interval.baseAt(search.from());
+        Interval.Base base = interval.baseBefore(search.from());
+        Discarded discarded = reader.archive.discardedOf(interval);
         for (int log = 0; log < interval.timeline().logs().size(); log++) {
             long last = lastMention(interval, base, log);
             if (last > 0) {
-                replay(interval, base, log, last);
+                replay(interval, base, log, last, discarded);
             }
         }
     }
@@ -103,15 +114,15 @@ final class EntityHistory {
     private long lastMention(Interval interval, Interval.Base base, int log) throws IOException {
         // The key of a row escapes the bytes 0 and 1.
         String part = search.key().split("[\\x00\\x01]", -1)[0];
-        String wanted = new String(part.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        byte[] wanted = part.getBytes(StandardCharsets.UTF_8);
         LogCursor cursor = interval.read(log, base.groups().get(log).index());
         long last = 0;
         for (List<Entry> entries = cursor.next(); !entries.isEmpty(); entries = cursor.next()) {
             reader.reached("Searching", base.groups().get(log).group(), entries.get(0));
             for (Entry entry : entries) {
                 if (entry.payload() instanceof Payload.Evaluated logged
-                        && isInRange(entry)
-                        && new String(logged.result(), StandardCharsets.ISO_8859_1).contains(wanted)) {
+                        && contains(logged.result(), wanted)
+                        && isInRange(entry, cursor.millisOf(entry))) {
                     last = entry.index();
                 }
             }
@@ -119,24 +130,43 @@ final class EntityHistory {
         return last;
     }
 
-    private boolean isInRange(Entry entry) {
-        return entry.timeMillis() >= search.from().toEpochMilli()
-                && entry.timeMillis() <= search.until().toEpochMilli();
+    /** It makes no copy, because a result can take much of the heap. */
+    private static boolean contains(byte[] bytes, byte[] part) {
+        for (int at = 0; at <= bytes.length - part.length; at++) {
+            if (part.length == 0
+                    || (bytes[at] == part[0] && Arrays.equals(bytes, at, at + part.length, part, 0, part.length))) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    private void replay(Interval interval, Interval.Base base, int log, long last) throws IOException {
+    /** By its leader's clock or by the archiver's, because either may be the wrong one. */
+    private boolean isInRange(Entry entry, long archivedMillis) {
+        return isInRange(entry.timeMillis()) || isInRange(archivedMillis);
+    }
+
+    private boolean isInRange(long millis) {
+        return millis >= search.from().toEpochMilli()
+                && millis <= search.until().toEpochMilli();
+    }
+
+    private void replay(Interval interval, Interval.Base base, int log, long last, Discarded discarded)
+            throws IOException {
         String group = base.groups().get(log).group();
         try (LogReplay replay = reader.replay(interval, base, log)) {
             Entry[] current = new Entry[1];
             Source.Dependency[] cause = new Source.Dependency[1];
+            RowTable[] before = new RowTable[1];
             replay.state().onResult(change -> {
                 Entry entry = current[0];
-                List<Value> values = isInRange(entry) ? valuesIn(change, replay) : List.of();
-                if (!values.isEmpty()) {
+                List<Value> values = valuesIn(change, before[0], replay);
+                if (!values.isEmpty() && isInRange(entry, replay.millisOf(entry))) {
                     keep(new Item(
                             interval,
                             group,
                             entry.index(),
+                            discarded.of(log, entry.index()),
                             entry.timeMillis(),
                             replay.timeBefore(entry),
                             triggerOf(entry),
@@ -148,13 +178,14 @@ final class EntityHistory {
             });
             replay.applyUntil(last, entry -> {
                 current[0] = entry;
+                before[0] = Objects.requireNonNull(replay.state().table());
                 cause[0] = causeOf(entry, replay);
                 reader.reached("Replaying", group, entry);
             });
         }
     }
 
-    private List<Value> valuesIn(Change change, LogReplay replay) {
+    private List<Value> valuesIn(Change change, RowTable before, LogReplay replay) {
         Map<List<String>, Value> values = new LinkedHashMap<>();
         for (RowTable.Edit edit : change.valueEdits().toList()) {
             List<String> names = CellKeys.namesOf(edit.key());
@@ -165,10 +196,16 @@ final class EntityHistory {
             String kind = table.isEmpty() ? names.get(0) : kindOf(table, replay);
             byte[] value = Objects.requireNonNull(edit.value());
             if (search.kind() == null || search.kind().equals(kind)) {
-                values.put(names, new Value(kind, table, names.get(3), value.length == 0 ? null : Row.entityOf(value)));
+                values.put(
+                        names,
+                        new Value(kind, table, names.get(3), decoded(value), decoded(before.valueOf(edit.key()))));
             }
         }
         return List.copyOf(values.values());
+    }
+
+    private static @Nullable Encoded decoded(byte[] stored) {
+        return stored.length == 0 ? null : Row.entityOf(stored);
     }
 
     private static String kindOf(String table, LogReplay replay) {

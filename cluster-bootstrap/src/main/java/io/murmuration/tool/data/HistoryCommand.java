@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.codec.ValueJson;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.data.archive.Interval;
 import io.murmuration.data.archive.Intervals;
 import io.murmuration.tool.cli.CommandException;
@@ -15,7 +16,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,8 +29,8 @@ import picocli.CommandLine.Parameters;
 /** The {@code murmuration entity history} command. */
 @Command(
         name = "history",
-        description = "Shows from an archive when an entity or its rows changed, by which command and caller, and to"
-                + " what. Exits with 1 if there is no such change.",
+        description = "Shows from an archive when an entity or its rows changed, by which command and caller, and from"
+                + " what to what. Exits with 1 if there is no such change.",
         mixinStandardHelpOptions = true)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class HistoryCommand implements Callable<Integer> {
@@ -110,7 +113,8 @@ public final class HistoryCommand implements Callable<Integer> {
 
     private ObjectNode collect(ArchiveReader reader, EntityHistory.Search search, @Nullable Application application)
             throws IOException {
-        List<Interval> intervals = new Intervals(reader.archive, timeline).all();
+        Intervals choices = new Intervals(reader.archive, timeline);
+        List<Interval> intervals = choices.all();
         EntityHistory history = new EntityHistory(reader, search);
         ObjectNode result = Output.object().put("key", key);
         ArrayNode spans = result.putArray("intervals");
@@ -124,6 +128,7 @@ public final class HistoryCommand implements Callable<Integer> {
         }
         ArrayNode changes = result.put("omitted", history.omitted).putArray("changes");
         Map<Interval, ArchivedValues> formats = new HashMap<>();
+        Map<List<Object>, Optional<Encoded>> shown = new HashMap<>();
         for (EntityHistory.Item item : history.items) {
             ArchivedValues values = formats.computeIfAbsent(
                     item.interval(),
@@ -131,20 +136,35 @@ public final class HistoryCommand implements Callable<Integer> {
                             application == null
                                     ? null
                                     : ValueJson.of(application.codecOf(ArchiveReader.layoutOf(interval.timeline())))));
-            add(changes.addObject().put("interval", intervals.indexOf(item.interval())), item, values);
+            ObjectNode json = changes.addObject().put("interval", intervals.indexOf(item.interval()));
+            add(json, item, choices);
+            addValues(json, item, values, shown);
         }
         reader.archive.problems().forEach(result.putArray("problems")::add);
         return result;
     }
 
-    private static void add(ObjectNode json, EntityHistory.Item item, ArchivedValues values) throws IOException {
+    private static void add(ObjectNode json, EntityHistory.Item item, Intervals choices) throws IOException {
+        Instant cause = EntityHistory.timeBeforeCause(item);
         json.put("time", ArchiveTimes.format(item.timeMillis()))
                 .put("restoreUntil", restorable(item.restoreUntil(), item))
-                .put("causeRestoreUntil", restorable(EntityHistory.timeBeforeCause(item), item))
+                .put("causeRestoreUntil", restorable(cause, item))
                 .put("group", item.group())
                 .put("index", item.index())
                 .put("trigger", item.trigger())
-                .put("caller", item.caller());
+                .put("caller", item.caller())
+                .put("fate", item.fate().name().toLowerCase(Locale.ROOT));
+        if (choices.isAmbiguous(item.restoreUntil()) || (cause != null && choices.isAmbiguous(cause))) {
+            json.put("restoreTimeline", item.interval().name());
+        }
+    }
+
+    /** Adds what a value has replaced, unless that is the last one in the list. {@code shown} has those. */
+    private static void addValues(
+            ObjectNode json,
+            EntityHistory.Item item,
+            ArchivedValues values,
+            Map<List<Object>, Optional<Encoded>> shown) {
         values.show(item.command(), json.putObject("command"));
         ArrayNode written = json.putArray("values");
         for (EntityHistory.Value each : item.values()) {
@@ -156,6 +176,14 @@ public final class HistoryCommand implements Callable<Integer> {
                 value.put("deleted", true);
             } else {
                 values.show(each.value(), value);
+            }
+            List<Object> cell = List.of(item.interval(), item.group(), each.kind(), each.table(), each.row());
+            boolean isListed =
+                    Optional.ofNullable(each.before()).equals(shown.put(cell, Optional.ofNullable(each.value())));
+            if (!isListed && each.before() == null) {
+                value.putObject("before").put("absent", true);
+            } else if (!isListed && each.before() != null) {
+                values.show(each.before(), value.putObject("before"));
             }
         }
     }
@@ -204,13 +232,15 @@ public final class HistoryCommand implements Callable<Integer> {
 
     private void printChange(JsonNode change) {
         String trigger = change.path("trigger").asText();
+        String fate = change.path("fate").asText();
         String cause = trigger.equals("command") ? "" : " (" + trigger + ")";
         output.line(
-                "%s  %s%s%s",
+                "%s  %s%s%s%s",
                 change.path("time").asText(),
                 describe(change.path("command")),
                 cause,
-                change.hasNonNull("caller") ? " by " + change.path("caller").asText() : "");
+                change.hasNonNull("caller") ? " by " + change.path("caller").asText() : "",
+                fate.equals("kept") ? "" : " [" + fate.replace('_', ' ') + "]");
         for (JsonNode value : change.path("values")) {
             String kindName = value.path("kind").asText();
             output.line(
@@ -220,6 +250,10 @@ public final class HistoryCommand implements Callable<Integer> {
                                     + value.path("table").asText()
                             : kindName.isEmpty() ? "entity" : kindName,
                     value.has("deleted") ? "deleted" : describe(value));
+            JsonNode before = value.path("before");
+            if (before.isObject()) {
+                output.line("      before: %s", before.has("absent") ? "absent" : describe(before));
+            }
         }
         output.line(
                 "    index %d of %s; %s",
@@ -228,17 +262,22 @@ public final class HistoryCommand implements Callable<Integer> {
 
     /** Only a caller's command is gone after a restore to just before it. Other work is pending then. */
     private static String advice(JsonNode change) {
-        if (!change.hasNonNull("restoreUntil")) {
+        if (change.path("fate").asText().equals("discarded")) {
+            return "a later restore, recovery or rollback has undone it";
+        } else if (!change.hasNonNull("restoreUntil")) {
             return "before the restorable times";
         }
-        String until = "--until " + change.path("restoreUntil").asText();
+        String chosen = change.has("restoreTimeline")
+                ? " --timeline " + change.path("restoreTimeline").asText()
+                : "";
+        String until = "--until " + change.path("restoreUntil").asText() + chosen;
         if (change.path("trigger").asText().equals("command")) {
             return "undo with " + until;
         }
         return until + " runs it again; "
                 + (change.hasNonNull("causeRestoreUntil")
                         ? "undo its cause with --until "
-                                + change.path("causeRestoreUntil").asText()
+                                + change.path("causeRestoreUntil").asText() + chosen
                         : "to undo it, go back to before its cause");
     }
 

@@ -2,10 +2,8 @@ package io.murmuration.tool.data;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmuration.data.archive.Archive;
 import io.murmuration.data.archive.Cut;
 import io.murmuration.data.archive.Interval;
-import io.murmuration.data.archive.Intervals;
 import io.murmuration.data.archive.Timeline;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.Output;
@@ -15,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +26,8 @@ public final class TimeRestore {
             names = "--until",
             paramLabel = "TIME",
             description = "Write the state at this time of an archive as a backup. The"
-                    + " time needs a UTC offset, as in 2027-01-03T14:30:00Z, or is \"latest\".")
+                    + " time needs a UTC offset, as in 2027-01-03T14:30:00Z, or is \"latest\". \"end\" also keeps"
+                    + " what other shards have logged since then, while one was unavailable.")
     private @Nullable String until;
 
     @Option(
@@ -95,11 +93,11 @@ public final class TimeRestore {
      */
     Checked check(Path archive, Output output) {
         Path target = target();
-        Instant time = time();
+        RestoreTarget time = time();
         return Failures.explained(() -> {
             try (Staging staging = stage(target, archive);
                     ArchiveReader reader = new ArchiveReader(archive, staging.directory(), output::progress)) {
-                Cut cut = reader.avoidingDamage(() -> reader.verified(cut(reader.archive, time)));
+                Cut cut = reader.avoidingDamage(() -> reader.verified(time.cutIn(reader.archive, timeline)));
                 Timeline chosen = cut.interval().timeline();
                 List<Timeline> timelines = reader.archive.timelines().stream()
                         .filter(each -> each.name().equals(chosen.name()))
@@ -112,7 +110,7 @@ public final class TimeRestore {
     /** Writes the backup and its list, and prints what they hold. Without hosts, it finds those in the archive. */
     Written writeBackup(Path archive, @Nullable Hosts known, Output output) {
         Path target = target();
-        Instant time = time();
+        RestoreTarget time = time();
         Path effects = target.resolveSibling(target.getFileName() + EFFECTS_SUFFIX);
         return Failures.explained(() -> {
             try (Staging staging = stage(target, archive);
@@ -151,14 +149,8 @@ public final class TimeRestore {
         return out;
     }
 
-    private @Nullable Instant time() {
-        String text = Objects.requireNonNull(until);
-        return text.strip().equalsIgnoreCase("latest") ? null : ArchiveTimes.parse("--until", text);
-    }
-
-    private Cut cut(Archive archive, @Nullable Instant time) throws IOException {
-        Intervals intervals = new Intervals(archive, timeline);
-        return time == null ? Cut.latest(intervals.latestWithoutLoss()) : Cut.at(intervals.covering(time), time);
+    private RestoreTarget time() {
+        return RestoreTarget.parse(Objects.requireNonNull(until));
     }
 
     private Staging stage(Path target, Path archive) throws IOException {
@@ -188,12 +180,13 @@ public final class TimeRestore {
         return CommandException.unusable("--out is \"" + target + "\". Name a path that does not exist yet.");
     }
 
-    private Result write(ArchiveReader reader, @Nullable Instant time, Path file, Path list) throws IOException {
-        Cut cut = cut(reader.archive, time);
+    private Result write(ArchiveReader reader, RestoreTarget time, Path file, Path list) throws IOException {
+        Cut cut = time.cutIn(reader.archive, timeline);
+        List<String> warnings = time.warnings(reader.archive, cut);
         try (DeliveredEffects effects = new DeliveredEffects(list)) {
             CutBackup backup = new CutBackup(reader, cut, effects, isUndo);
             backup.writeTo(file);
-            List<String> warnings = new ArrayList<>(backup.warnings);
+            warnings.addAll(backup.warnings);
             Interval listed = effects.addLaterIntervals(reader, cut.interval(), warnings);
             reader.archive.problems().forEach(each -> warnings.add("The archive is damaged or incomplete: " + each));
             if (effects.count(Origin.DISCARDED) > 0) {
@@ -207,7 +200,8 @@ public final class TimeRestore {
                     .ifPresent(later -> warnings.add("The archive continues in timeline " + later.id() + ". Its"
                             + " commands are not in the backup, and its effects are not in the list."));
             backup.stops.stream()
-                    .filter(stop -> time != null && stop.timeMillis() > time.toEpochMilli())
+                    .filter(stop -> time.time() != null
+                            && stop.timeMillis() > cut.time().toEpochMilli())
                     .forEach(stop -> warnings.add(stop.group() + " ends with a later timestamp, because its leader's"
                             + " clock was ahead of the archiver's. That entry was committed before the time."));
             return new Result(cut, backup, effects, listed.until(), warnings);

@@ -5,6 +5,7 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.murmuration.ReplicaRole;
 import io.murmuration.actor.table.TableEngine.CacheUse;
+import io.murmuration.core.model.Epoch;
 import io.murmuration.machine.internal.IndexProgress;
 import java.util.List;
 import java.util.Map;
@@ -135,7 +136,14 @@ public interface GroupDocuments {
 
     record BackupTaken(String backup, String group, String groupId, long index, String taken, long bytes) {}
 
-    record LogPosition(String group, UUID groupId, long index, long term, long nonce, String readiness) {}
+    record LogPosition(
+            String group,
+            UUID groupId,
+            long index,
+            long term,
+            long nonce,
+            String readiness,
+            @Nullable List<Epoch> epochs) {}
 
     record Transferred(String group, String leader) {}
 

@@ -11,7 +11,6 @@ import io.murmuration.core.log.ArchiveReads;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.data.archive.ArchiveSource.Batch;
-import io.murmuration.data.archive.ArchiveSource.Mark;
 import io.murmuration.data.archive.ArchiveSource.Pins;
 import io.murmuration.data.archive.ArchiveSource.Position;
 import io.murmuration.data.archive.ArchiveSource.Readiness;
@@ -42,8 +41,8 @@ public final class GatewayArchive {
                 call -> new GatewayMessage.Read(
                         GatewayArchive::applied, false, call.askedAt(), call.deadline(), call.outcome()));
         return read.thenCompose(applied -> askLog(applied.last().index(), 0, false, timeout)
-                .thenApply(log -> new Position(
-                        log.groupId(), Mark.of(applied.last(), log.slice().lineage()), applied.readiness())));
+                .thenApply(log ->
+                        Position.of(log.groupId(), applied.last(), log.slice().lineage(), applied.readiness())));
     }
 
     private static Applied applied(ReadContext context) {

@@ -1,10 +1,11 @@
 package io.murmuration.data.archive;
 
 import io.murmuration.BackupInfo;
+import io.murmuration.core.model.Predecessors;
+import io.murmuration.data.archive.ArchiveSource.Mark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -13,7 +14,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +35,10 @@ public final class Archive {
     private final List<String> damage = new ArrayList<>();
     private final Map<String, Long> highestIndices = new HashMap<>();
 
-    private long newestCheckpointMillis = Link.NO_CHECKPOINT;
+    /** For each log of a timeline, by term, the last entry with which a segment ends. */
+    private final Map<Timeline, List<NavigableMap<Long, Mark>>> epochs = new HashMap<>();
+
+    private @Nullable Map<UUID, Predecessors> predecessors;
 
     private Archive(Path directory) {
         this.directory = directory;
@@ -58,11 +66,17 @@ public final class Archive {
         try {
             Segment segment = file.describe();
             Link link = Link.of(file, segment);
-            newestCheckpointMillis = Math.max(newestCheckpointMillis, link.beganMillis());
             Segment.Base base = segment.base();
             segments.computeIfAbsent(segment.timeline(), first -> new ArrayList<>())
                     .add(base == null || isPresent(file, base) ? link : link.withoutBase());
+            List<NavigableMap<Long, Mark>> terms =
+                    epochs.computeIfAbsent(segment.timeline(), first -> new ArrayList<>());
             for (int log = 0; log < segment.parts().size(); log++) {
+                if (log == terms.size()) {
+                    terms.add(new TreeMap<>());
+                }
+                Mark end = endOf(segment.parts().get(log));
+                terms.get(log).put(end.term(), end);
                 highestIndices.merge(
                         segment.timeline().logs().get(log).group(),
                         segment.parts().get(log).last().index(),
@@ -74,6 +88,10 @@ public final class Archive {
                 damage.add(String.valueOf(damaged.getMessage()));
             }
         }
+    }
+
+    private static Mark endOf(Segment.Part part) {
+        return new Mark(part.last().index(), part.last().term(), part.nonce());
     }
 
     private boolean isPresent(SegmentFile namer, Segment.Base base) {
@@ -117,13 +135,42 @@ public final class Archive {
         }
         if (found) {
             damage.add(String.valueOf(damaged.getMessage()));
+            segments.values().removeIf(List::isEmpty);
+            predecessors = null;
         }
         return found;
     }
 
-    /** Whether some checkpoint is after this time, even one that cannot be restored. */
-    boolean continuesAfter(Instant time) {
-        return newestCheckpointMillis > time.toEpochMilli();
+    /** Whether its timeline has segments after an interval. */
+    public boolean continuesAfter(Interval interval) {
+        List<Link> links = linksOf(interval.timeline());
+        return links.get(links.size() - 1).file().sequence()
+                > interval.links.get(interval.links.size() - 1).file().sequence();
+    }
+
+    /** Finds what later timelines have discarded of an interval. */
+    public Discarded discardedOf(Interval interval) throws IOException {
+        return new Discarded(this, interval);
+    }
+
+    Map<UUID, Predecessors> predecessors() {
+        if (predecessors == null) {
+            predecessors = Ancestors.read(this);
+        }
+        return predecessors;
+    }
+
+    NavigableMap<Long, Mark> epochsOf(Timeline timeline, int log) {
+        return Objects.requireNonNull(epochs.get(timeline)).get(log);
+    }
+
+    /** The entry with which the oldest segment of a timeline ends. */
+    Mark startOf(Timeline timeline, int log) throws IOException {
+        return endOf(linksOf(timeline).get(0).file().describe().parts().get(log));
+    }
+
+    Path directoryOf(Timeline timeline) {
+        return linksOf(timeline).get(0).file().timeline();
     }
 
     public Path directory() {
@@ -203,7 +250,9 @@ public final class Archive {
         return problems;
     }
 
-    /** What can be restored, by the time at which it begins. */
+    /**
+     * What can be restored, in the order of writing. That is not the order of time if the archiver's clock went back.
+     */
     public List<Interval> intervals() {
         List<Interval> all = new ArrayList<>();
         for (Timeline timeline : timelines()) {
@@ -213,7 +262,9 @@ public final class Archive {
                     .toList();
             own.forEach(interval -> all.add(distinguished(interval, own)));
         }
-        all.sort(Comparator.comparing(Interval::from).thenComparing(Interval::name));
+        all.sort(Comparator.comparing((Interval each) -> each.timeline().id())
+                .thenComparing(Interval::from)
+                .thenComparing(Interval::name));
         return all;
     }
 

@@ -95,8 +95,28 @@ public interface ArchiveSource {
         NO_SCHEMA
     }
 
-    /** The result of a linearizable read. */
-    record Position(UUID groupId, Mark mark, Readiness readiness) {}
+    /**
+     * The result of a linearizable read.
+     *
+     * @param epochs the latest leaderships that have written the log up to the mark, newest first
+     */
+    record Position(UUID groupId, Mark mark, Readiness readiness, List<Epoch> epochs) {
+        private static final int EPOCHS_MAX = 16;
+
+        public Position(UUID groupId, Mark mark, Readiness readiness) {
+            this(groupId, mark, readiness, List.of());
+        }
+
+        public static Position of(UUID groupId, EntryId id, Lineage lineage, Readiness readiness) {
+            List<Epoch> epochs = new ArrayList<>();
+            Epoch epoch = lineage.of(id.term());
+            while (epoch != null && epochs.size() < EPOCHS_MAX) {
+                epochs.add(epoch);
+                epoch = lineage.of(epoch.previous().term());
+            }
+            return new Position(groupId, Mark.of(id, lineage), readiness, epochs);
+        }
+    }
 
     /**
      * What a replica has after an index.

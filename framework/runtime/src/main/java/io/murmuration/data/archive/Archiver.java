@@ -241,6 +241,7 @@ public final class Archiver implements Closeable {
                         layout.logs().get(at), positions.get(at).groupId()))
                 .toList();
         List<Mark> marks = positions.stream().map(Position::mark).toList();
+        boolean continues = directory.newest() != null;
         StoredTimeline files = directory.create(began, host.random().getAsInt());
         Timeline timeline = new Timeline(files.id(), settings.name(), layout.replicationFactor(), logs, cause);
         writer = new TimelineWriter(timeline, files, marks, host, settings.segmentBytes());
@@ -248,6 +249,10 @@ public final class Archiver implements Closeable {
                 new Segment.Checkpoint(
                         began, ended, marks.stream().map(Mark::index).toList()),
                 null);
+        if (continues) {
+            EpochFile.write(
+                    files.path(), positions.stream().map(Position::epochs).toList());
+        }
         timelineBackoff.began(host.nanos().getAsLong());
         host.listener().event("Timeline " + files.id() + " begins. " + cause);
         return null;

@@ -35,6 +35,15 @@ public record Cut(Interval interval, Instant time, Interval.Base base, List<Long
         return between(interval, interval.until(), last, last);
     }
 
+    /** The cut with all entries whose causes are archived, also after the last checkpoint. Its time is that one's. */
+    public static Cut end(Interval interval) throws IOException {
+        List<Long> ends = interval.links.get(interval.links.size() - 1).file().describe().parts().stream()
+                .map(part -> part.last().index())
+                .toList();
+        int last = interval.lastCheckpoint();
+        return between(interval, interval.until(), last, ends, ends, indicesAt(interval, last));
+    }
+
     /** The interval must cover the time. */
     public static Cut at(Interval interval, Instant time) throws IOException {
         int after = checkpointAfter(interval, time);
@@ -47,10 +56,16 @@ public record Cut(Interval interval, Instant time, Interval.Base base, List<Long
     }
 
     private static Cut between(Interval interval, Instant time, int before, int after) throws IOException {
+        List<Long> highest = indicesAt(interval, after);
+        return between(interval, time, before, indicesAt(interval, before), highest, highest);
+    }
+
+    /** {@code checked} has the indices up to which a checkpoint has found all groups to be those of the timeline. */
+    private static Cut between(
+            Interval interval, Instant time, int before, List<Long> lowest, List<Long> highest, List<Long> checked)
+            throws IOException {
         Interval.Base base =
                 interval.baseAt(Instant.ofEpochMilli(interval.links.get(before).endedMillis()));
-        List<Long> lowest = indicesAt(interval, before);
-        List<Long> highest = indicesAt(interval, after);
         // The base and any earlier checkpoint were committed before the lower checkpoint began. All their causes are
         // then within its indices, so the search need not visit them.
         int earlier = interval.last(before - 1, Link::isCheckpoint);
@@ -60,7 +75,7 @@ public record Cut(Interval interval, Instant time, Interval.Base base, List<Long
         for (int at = 0; at < lowest.size(); at++) {
             BackupInfo backup = base.groups().get(at);
             long start = Math.max(backup.index(), passed == null ? 0 : passed.get(at));
-            Log log = new Log(interval.read(at, start), start, lowest.get(at), highest.get(at));
+            Log log = new Log(interval.read(at, start), start, lowest.get(at), highest.get(at), checked.get(at));
             logs.put(interval.timeline().logs().get(at).groupId(), log);
             ordered.add(log);
         }
@@ -98,14 +113,16 @@ public record Cut(Interval interval, Instant time, Interval.Base base, List<Long
         private final LogCursor cursor;
         private final long lowest;
         private final long highest;
+        private final long checked;
         private final ArrayDeque<Step> ahead = new ArrayDeque<>();
         private long index;
 
-        Log(LogCursor cursor, long start, long lowest, long highest) {
+        Log(LogCursor cursor, long start, long lowest, long highest, long checked) {
             this.cursor = cursor;
             this.index = start;
             this.lowest = lowest;
             this.highest = highest;
+            this.checked = checked;
         }
 
         /** Takes entries until one is too late or lacks its cause. Returns whether there was any. */
@@ -113,7 +130,7 @@ public record Cut(Interval interval, Instant time, Interval.Base base, List<Long
             long before = index;
             while (index < highest) {
                 Step next = peek();
-                if ((next.index() > lowest && next.timeMillis() > untilMillis) || !isIncluded(next.cause(), logs)) {
+                if ((next.index() > lowest && next.timeMillis() > untilMillis) || !hasCause(next, logs)) {
                     break;
                 }
                 index = ahead.remove().index();
@@ -121,10 +138,11 @@ public record Cut(Interval interval, Instant time, Interval.Base base, List<Long
             return index > before;
         }
 
-        /** A group that is not in the timeline was replaced before that began. */
-        private static boolean isIncluded(Source.@Nullable Dependency cause, Map<UUID, Log> logs) {
+        /** A group that is not in the timeline was replaced before that began, or may have replaced one since. */
+        private boolean hasCause(Step step, Map<UUID, Log> logs) {
+            Source.Dependency cause = step.cause();
             Log log = cause == null ? null : logs.get(cause.group());
-            return cause == null || log == null || cause.index() <= log.index;
+            return cause == null || (log == null ? step.index() <= checked : cause.index() <= log.index);
         }
 
         private Step peek() throws IOException {

@@ -31,9 +31,9 @@ public final class Interval {
         return timeline;
     }
 
-    /** The earliest restorable time. */
+    /** The earliest restorable time. It stays the same as the interval grows. */
     public Instant from() {
-        return Instant.ofEpochMilli(Math.min(links.get(firstBase()).endedMillis(), until().toEpochMilli()));
+        return Instant.ofEpochMilli(links.get(firstBase()).beganMillis());
     }
 
     /** The latest restorable time. */
@@ -52,7 +52,21 @@ public final class Interval {
     /** The newest base that was usable at a time, or else the oldest. */
     public Base baseAt(Instant time) {
         int usable = last(links.size() - 1, link -> link.base() != null && link.endedMillis() <= time.toEpochMilli());
-        Link link = links.get(usable < 0 ? firstBase() : usable);
+        return baseOf(links.get(usable < 0 ? firstBase() : usable));
+    }
+
+    /** Like {@link #baseAt}, but also taken before that time by the nodes' clocks. */
+    public Base baseBefore(Instant time) {
+        int usable = last(
+                links.size() - 1,
+                link -> link.base() != null
+                        && link.endedMillis() <= time.toEpochMilli()
+                        && link.base().groups().stream()
+                                .allMatch(info -> info.taken().isBefore(time)));
+        return baseOf(links.get(usable < 0 ? firstBase() : usable));
+    }
+
+    private static Base baseOf(Link link) {
         Segment.Base base = Objects.requireNonNull(link.base());
         return new Base(ArchivePaths.base(link.file().timeline(), base.id()), base.groups());
     }
@@ -70,7 +84,7 @@ public final class Interval {
 
     /** Reads one log after an index, up to the end of the chain. */
     public LogCursor read(int log, long after) throws IOException {
-        return new LogCursor(links, until().toEpochMilli(), log, after);
+        return new LogCursor(this, log, after);
     }
 
     /** The last index of each log in the chain, which may be after its last checkpoint. */

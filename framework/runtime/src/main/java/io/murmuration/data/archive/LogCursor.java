@@ -8,9 +8,13 @@ import java.util.List;
 
 /** Reads the entries of one log from a chain of segments, a chunk at a time. Not thread-safe. */
 public final class LogCursor {
+    private final Interval interval;
     private final List<Link> links;
-    private final long untilMillis;
     private final int log;
+
+    /** Even the cut at the interval's first time may have the entries up to this one. */
+    private final long firstIndex;
+
     private final ArrayDeque<Segment.Chunk> chunks = new ArrayDeque<>();
 
     /** The position of the segment that the chunks are from. */
@@ -18,9 +22,10 @@ public final class LogCursor {
 
     private long after;
 
-    LogCursor(List<Link> links, long untilMillis, int log, long after) throws IOException {
-        this.untilMillis = untilMillis;
-        this.links = links;
+    LogCursor(Interval interval, int log, long after) throws IOException {
+        this.interval = interval;
+        this.links = interval.links;
+        this.firstIndex = Cut.indicesAt(interval, interval.firstBase()).get(log);
         this.log = log;
         this.after = after;
         int low = 0;
@@ -65,15 +70,25 @@ public final class LogCursor {
     }
 
     /**
-     * The latest restorable time whose {@link Cut} leaves out an entry that {@link #next} has just returned. If the
-     * leader's clock was ahead of the archiver's, the entry's own timestamp would be too late.
+     * The latest time whose {@link Cut} leaves out an entry that {@link #next} has just returned. If there is none, the
+     * result is before the interval.
      */
     public Instant timeBefore(Entry entry) {
-        long copied = links.subList(at, links.size()).stream()
-                .filter(Link::isCheckpoint)
-                .mapToLong(Link::endedMillis)
-                .findFirst()
-                .orElse(Long.MAX_VALUE);
-        return Instant.ofEpochMilli(Math.min(Math.min(entry.timeMillis(), copied) - 1, untilMillis));
+        return entry.index() <= firstIndex
+                ? interval.from().minusMillis(1)
+                : Instant.ofEpochMilli(
+                        Math.min(millisOf(entry) - 1, interval.until().toEpochMilli()));
+    }
+
+    /**
+     * The timestamp of an entry that {@link #next} has just returned, unless the checkpoints around it show that its
+     * leader's clock differed from the archiver's. It is then the nearest time that they allow.
+     */
+    public long millisOf(Entry entry) {
+        int lacking = interval.last(at - 1, Link::isCheckpoint);
+        int copied = interval.first(at, Link::isCheckpoint);
+        long latest = copied < 0 ? Long.MAX_VALUE : links.get(copied).endedMillis();
+        long earliest = lacking < 0 ? Long.MIN_VALUE : links.get(lacking).beganMillis() + 1;
+        return Math.max(earliest, Math.min(entry.timeMillis(), latest));
     }
 }

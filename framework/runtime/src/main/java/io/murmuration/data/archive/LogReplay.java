@@ -13,9 +13,11 @@ import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Fork;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.storage.SuccessorRecords;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableWriter;
 import io.murmuration.data.BackupRows;
@@ -29,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -146,6 +149,11 @@ public final class LogReplay implements Closeable {
         return cursor.timeBefore(entry);
     }
 
+    /** See {@link LogCursor#millisOf}. The entry must be the one that is being applied. */
+    public long millisOf(Entry entry) {
+        return cursor.millisOf(entry);
+    }
+
     /**
      * Writes the state as the snapshot of a backup. It has no sessions, which every restore ends.
      *
@@ -166,7 +174,7 @@ public final class LogReplay implements Closeable {
         RowTable table = Objects.requireNonNull(state.table());
         Snapshot head = new Image<>(
                         last,
-                        state.members(),
+                        forked(state.members()),
                         state.time(),
                         0,
                         0,
@@ -181,6 +189,12 @@ public final class LogReplay implements Closeable {
                 out.write(writer.next(Blocks.BLOCK_BYTES));
             }
         }
+    }
+
+    /** The backup's own index does not tell where it has left the log. */
+    private Members forked(Members members) {
+        List<Fork> forks = SuccessorRecords.forks(members, blueprint.id(), state.applied());
+        return members.withPredecessors(members.predecessors().withForks(forks));
     }
 
     @Override

@@ -41,7 +41,7 @@ final class OwnerFiles {
             return;
         }
         for (Path file : list(directory)) {
-            if (file.getFileName().toString().matches(".*\\.(backup|segment|partial)")) {
+            if (file.getFileName().toString().matches(".*\\.(backup|segment|epochs|partial)")) {
                 Files.deleteIfExists(file);
             }
         }

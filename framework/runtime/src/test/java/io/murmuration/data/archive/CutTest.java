@@ -146,6 +146,47 @@ final class CutTest {
         assertThat(cursor.timeBefore(cursor.next().get(0))).isEqualTo(Instant.ofEpochMilli(2_000));
     }
 
+    @Test
+    void theTimeBeforeAnEntryIsNearItAlthoughItsClockWasBehind() throws IOException {
+        log.command(1, 1_100);
+        log.checkpoint(2_000);
+        log.command(0, 5);
+        log.checkpoint(3_000);
+        LogCursor cursor = interval().read(0, 0);
+
+        assertThat(cutAt(cursor.timeBefore(cursor.next().get(0)).toEpochMilli()))
+                .containsExactly(0L, 1L, 0L);
+    }
+
+    @Test
+    void noTimeLeavesOutAnEntryOfTheFirstCheckpoint() throws IOException {
+        WrittenTimeline later = new WrittenTimeline(directory, 2, 1);
+        later.base();
+        later.command(0, 5_005);
+        later.checkpoint(5_000);
+        later.checkpoint(6_000);
+        Interval interval = Archive.read(directory, line -> {}).intervals().get(1);
+        LogCursor cursor = interval.read(0, 0);
+
+        assertThat(cursor.timeBefore(cursor.next().get(0))).isBefore(interval.from());
+    }
+
+    @Test
+    void theEndKeepsWhatHealthyShardsDidUnlessItsCauseIsMissing() throws IOException {
+        log.receive(1, 1_200, log.command(0, 1_100));
+        log.receive(1, 1_300, new Dependency(log.group(2), 1));
+        log.command(1, 1_400);
+        // This group may have replaced the unavailable shard.
+        log.receive(0, 1_500, new Dependency(new UUID(9, 9), 1));
+        log.withoutCheckpoint();
+
+        assertThat(Cut.latest(interval()).indices()).containsExactly(0L, 0L, 0L);
+        assertThat(Cut.end(interval()).indices()).containsExactly(1L, 1L, 0L);
+        assertThat(Tail.of(interval())).isEqualTo(new Tail(2, 3));
+        assertThat(new Intervals(Archive.read(directory, line -> {}), null).tailOf(interval()))
+                .contains("2 commands after", "--until end");
+    }
+
     private Interval interval() throws IOException {
         return Archive.read(directory, line -> {}).intervals().get(0);
     }

@@ -2,10 +2,21 @@ package io.murmuration.data.archive;
 
 import io.murmuration.BackupInfo;
 import io.murmuration.actor.format.ArchivedEntries;
+import io.murmuration.actor.format.BackupFormat;
+import io.murmuration.actor.format.SnapshotFormat;
+import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Predecessors;
+import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.SnapshotRpc.Held;
+import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.request.SourcedCommand;
 import java.io.IOException;
@@ -30,13 +41,27 @@ final class WrittenTimeline {
     private final long[] last;
     private Segment.Base base;
 
+    /** Those of the next entries. */
+    long term = 1;
+
+    long nonce = 5;
+
+    /** If set, each base has a head with them. */
+    Predecessors predecessors;
+
     WrittenTimeline(Path archive, int number, int shards) throws IOException {
+        this(archive, number, shards, 7);
+    }
+
+    /** Timelines of different generations have different group ids. */
+    WrittenTimeline(Path archive, int number, int shards, int generation) throws IOException {
         this.timeline = new Timeline(
                 "20270103T00000" + number + "Z-00000000",
                 "bank",
                 3,
                 IntStream.range(0, shards)
-                        .mapToObj(shard -> new Timeline.Log("bank-" + shard + "-of-" + shards, new UUID(7, shard)))
+                        .mapToObj(shard ->
+                                new Timeline.Log("bank-" + shard + "-of-" + shards, new UUID(generation, shard)))
                         .toList(),
                 "Cause " + number + ".");
         this.directory = Files.createDirectories(ArchivePaths.timeline(archive, timeline.id()));
@@ -66,7 +91,7 @@ final class WrittenTimeline {
     }
 
     private Source.Dependency add(int shard, long stamp, Payload payload) {
-        unwritten.get(shard).add(new Entry(new EntryId(++last[shard], 1), stamp, payload));
+        unwritten.get(shard).add(new Entry(new EntryId(++last[shard], term), stamp, payload));
         return new Source.Dependency(timeline.logs().get(shard).groupId(), last[shard]);
     }
 
@@ -76,11 +101,33 @@ final class WrittenTimeline {
         List<BackupInfo> groups = new ArrayList<>();
         for (int shard = 0; shard < last.length; shard++) {
             Timeline.Log log = timeline.logs().get(shard);
-            Files.write(ArchivePaths.backup(files, log.group()), new byte[8]);
-            groups.add(new BackupInfo(log.group(), log.groupId().toString(), last[shard], Instant.EPOCH, 8));
+            byte[] bytes = predecessors == null ? new byte[8] : backupOf(log, new EntryId(last[shard], term));
+            Files.write(ArchivePaths.backup(files, log.group()), bytes);
+            groups.add(new BackupInfo(log.group(), log.groupId().toString(), last[shard], Instant.EPOCH, bytes.length));
         }
         base = new Segment.Base("b" + this.files.size(), this.files.size() + 1, groups);
         return files;
+    }
+
+    private byte[] backupOf(Timeline.Log log, EntryId id) {
+        Members members = Members.NONE.withFeatureLevel(FeatureLevel.LATEST).withPredecessors(predecessors);
+        EncodedState state = new EncodedState(1, "state", Blocks.of(new byte[1]));
+        Blocks head = SnapshotFormat.toBlocks(
+                new Snapshot(log.groupId(), id, members, 0, 0, 0, 0, 0, List.of(), List.of(), state), Long.MAX_VALUE);
+        Held held = new Held(new SnapshotId(new Peer("n1", log.groupId()), id.index(), 0), id, head.size());
+        return BackupFormat.write(log.group(), log.groupId(), held, head, 0)
+                .file()
+                .joined();
+    }
+
+    /** Every log continues after this index. */
+    WrittenTimeline startAt(long index) {
+        Arrays.fill(last, index);
+        return this;
+    }
+
+    UUID group(int shard) {
+        return timeline.logs().get(shard).groupId();
     }
 
     /** A checkpoint of all entries so far, which takes 10 ms. */
@@ -114,7 +161,7 @@ final class WrittenTimeline {
                     chunks.add(writer.append(
                             some.get(0).index(), some.get(some.size() - 1).index(), ArchivedEntries.toBlocks(some)));
                 }
-                parts.add(new Segment.Part(chunks, new EntryId(last[shard], last[shard] == 0 ? 0 : 1), 5));
+                parts.add(new Segment.Part(chunks, new EntryId(last[shard], last[shard] == 0 ? 0 : term), nonce));
                 entries.clear();
             }
             long previous = files.isEmpty() ? 0 : files.get(files.size() - 1).hash();
