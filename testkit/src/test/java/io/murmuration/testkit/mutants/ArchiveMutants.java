@@ -13,7 +13,7 @@ final class ArchiveMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("cut by timestamps alone", RULE, "a restore keeps a credit without its debit")
-                        .patch(CUT, "|| !isIncluded(next.cause(), logs)", "")
+                        .patch(CUT, "|| !hasCause(next, logs)", "")
                         .withFaults(SimulatorTrial.ARCHIVE + "CLOCK_JUMP")
                         .caughtBy("CUT_CLOSED"),
                 Mutant.of("cut ignores completions", RULE, "a restore loses a command between shards")
@@ -25,6 +25,29 @@ final class ArchiveMutants {
                         .patch(CUT, "next.index() > lowest && ", "")
                         .withFaults(SimulatorTrial.ARCHIVE + "CLOCK_JUMP")
                         .caughtBy("CUT_IN_TIME"),
+                Mutant.of("end stops at the checkpoint", RULE, "the commands of healthy shards cannot be restored")
+                        .patch(CUT, "last, ends, ends,", "last, ends, indicesAt(interval, last),")
+                        .patch("data/archive/Tail.java", "entry.index() <= end.get(log) ? 1 : 0", "1")
+                        .withFaults(SimulatorTrial.ARCHIVE + "CRASH")
+                        .caughtBy("CUT_IN_TIME"),
+                Mutant.of("error omits the timeline", RULE, "an error recommends a time that is then refused")
+                        .patch("data/archive/Intervals.java", "(isAmbiguous(time) ?", "(false ?")
+                        .withFaults(SimulatorTrial.ARCHIVE + "CLOCK_JUMP")
+                        .caughtBy("RESTORABLE"),
+                Mutant.of("fork at the new index", RULE, "a second undo brings the first mistake back unannounced")
+                        .patch(
+                                "core/model/storage/SuccessorRecords.java",
+                                "new Fork(group, last)",
+                                "new Fork(group, new EntryId(last.index() + 1_000, last.term() + 1_000))")
+                        .withFaults(SimulatorTrial.ARCHIVE + "RESTORE_BACKUP")
+                        .caughtBy("RESTORABLE"),
+                Mutant.of("rollback taken for a gap", RULE, "commands that a rollback has discarded count as kept")
+                        .patch(
+                                "data/archive/Discarded.java",
+                                "end == null ? Bounds.ALL_KEPT :",
+                                "true ? Bounds.ALL_KEPT :")
+                        .withFaults(SimulatorTrial.ARCHIVE + "RESTORE_FROM_COPY")
+                        .caughtBy("RESTORABLE"),
                 Mutant.of("missed gap", RULE, "the archive lists times whose entries it lacks")
                         .patch(COPIER, "dropped++;", "last = new Mark(batch.base(), last.term(), last.nonce());")
                         .withFaults(SimulatorTrial.ARCHIVE + "CRASH,POWER_FAILURE")

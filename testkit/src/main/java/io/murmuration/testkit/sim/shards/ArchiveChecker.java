@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.shards;
 import io.murmuration.core.model.Entry;
 import io.murmuration.data.archive.Archive;
 import io.murmuration.data.archive.Cut;
+import io.murmuration.data.archive.DamagedFile;
 import io.murmuration.data.archive.Interval;
 import io.murmuration.data.archive.Intervals;
 import io.murmuration.data.archive.LogCursor;
@@ -52,14 +53,20 @@ final class ArchiveChecker {
     /** What each interval has of each log, after its oldest base. */
     private final Map<String, List<NavigableMap<Long, Committed>>> archived = new HashMap<>();
 
-    /** Checks every interval. {@code shards} has the shard of each log. */
+    /**
+     * Checks every interval.
+     *
+     * @param shards the shard of each log
+     * @param harm if given, it chooses files that count as damaged
+     */
     ArchiveChecker(
             ServiceSimulation simulation,
             ArchiverProcess archiver,
             CommittedLogs logs,
             Restorer restorer,
             List<Integer> shards,
-            ArchiveCounts counts)
+            ArchiveCounts counts,
+            @Nullable SimRandom harm)
             throws IOException {
         this.simulation = simulation;
         this.archiver = archiver;
@@ -68,10 +75,13 @@ final class ArchiveChecker {
         this.shards = shards;
         this.counts = counts;
         this.archive = Archive.read(archiver.directory(), line -> {});
-        this.intervals = archive.intervals();
         if (!archive.problems().isEmpty()) {
             throw Invariant.RESTORABLE.violatedBy("No file was harmed, but: " + archive.problems());
         }
+        if (harm != null) {
+            damage(harm);
+        }
+        this.intervals = archive.intervals();
         for (SegmentFile file : archive.files()) {
             segments.add(file.describe());
         }
@@ -80,9 +90,20 @@ final class ArchiveChecker {
             for (int log = 0; log < shards.size(); log++) {
                 entries.add(requireOneHistory(interval, log));
             }
-            archived.put(interval.name(), entries);
+            archived.put(interval.toString(), entries);
         }
-        archiver.retained().forEach(this::requireKept);
+        if (harm == null) {
+            archiver.retained().forEach(this::requireKept);
+        }
+    }
+
+    private void damage(SimRandom random) {
+        List<Path> files = new ArrayList<>();
+        archive.files().forEach(file -> files.add(file.path()));
+        archive.bases().forEach(base -> files.add(base.file(random.nextInt(shards.size()))));
+        for (int left = files.isEmpty() ? 0 : 1 + random.nextInt(2); left > 0; left--) {
+            counts.addIf(archive.exclude(new DamagedFile(random.pick(files), "is corrupt")), Counted.DAMAGED);
+        }
     }
 
     private NavigableMap<Long, Committed> requireOneHistory(Interval interval, int log) throws IOException {
@@ -106,11 +127,8 @@ final class ArchiveChecker {
         return found;
     }
 
-    /** The checkpoint that makes a base usable covers no time before its end. */
     private void requireKept(ArchiverProcess.Promise promise) {
-        if (intervals.stream()
-                .noneMatch(each ->
-                        !each.from().isAfter(promise.ended()) && !each.until().isBefore(promise.restorable()))) {
+        if (intervals.stream().noneMatch(each -> each.covers(promise.restorable()))) {
             throw Invariant.RESTORABLE.violatedBy(promise.restorable()
                     + " was reported within the retention, but the archive has " + intervals + ".");
         }
@@ -139,7 +157,7 @@ final class ArchiveChecker {
         Interval listed = random.pick(intervals);
         long from = listed.from().toEpochMilli();
         long until = listed.until().toEpochMilli();
-        List<Long> stamps = Objects.requireNonNull(archived.get(listed.name())).stream()
+        List<Long> stamps = Objects.requireNonNull(archived.get(listed.toString())).stream()
                 .flatMap(log -> log.values().stream())
                 .map(each -> each.entry.timeMillis())
                 .filter(millis -> millis > from && millis <= until)
@@ -151,7 +169,34 @@ final class ArchiveChecker {
                                 ? random.between(from, until)
                                 : random.pick(stamps) - random.nextInt(2));
         boolean ambiguous = intervals.stream().filter(each -> each.covers(time)).count() > 1;
-        Interval interval = new Intervals(archive, ambiguous ? listed.name() : null).covering(time);
+        return restore(time, ambiguous ? listed.name() : null);
+    }
+
+    Archive archive() {
+        return archive;
+    }
+
+    /** As {@code --until end} does. It must stop only where the archive lacks the cause of an entry. */
+    Checked restoreEnd(@Nullable String timeline) throws IOException {
+        Cut cut = Cut.end(new Intervals(archive, timeline).latestWithoutLoss());
+        for (int log = 0; log < shards.size(); log++) {
+            Committed next = entriesOf(cut, log).get(cut.indices().get(log) + 1);
+            if (next != null && Cut.causeOf(next.entry) == null) {
+                throw Invariant.CUT_IN_TIME.violatedBy("The end of " + cut.interval() + " lacks " + next.entry.id()
+                        + " of shard " + shards.get(log) + ", which depends on no other shard.");
+            }
+        }
+        Segment.Checkpoint last = checkpointsOf(cut.interval()).stream()
+                .filter(each -> each.began().equals(cut.time()))
+                .findFirst()
+                .orElseThrow();
+        counts.add(Counted.ENDS);
+        return check(cut, last, null);
+    }
+
+    /** As {@code --until} and {@code --timeline} do. */
+    Checked restore(Instant time, @Nullable String timeline) throws IOException {
+        Interval interval = new Intervals(archive, timeline).covering(time);
         List<Segment.Checkpoint> checkpoints = checkpointsOf(interval);
         Segment.Checkpoint after = checkpoints.stream()
                 .filter(each -> !each.began().isBefore(time))
@@ -160,7 +205,7 @@ final class ArchiveChecker {
         Segment.Checkpoint before = checkpoints.subList(0, checkpoints.indexOf(after) + 1).stream()
                 .filter(each -> !each.ended().isAfter(time))
                 .reduce((earlier, later) -> later)
-                .orElse(after);
+                .orElse(checkpoints.get(0));
         return check(Cut.at(interval, time), before, after);
     }
 
@@ -176,9 +221,10 @@ final class ArchiveChecker {
                 .toList();
     }
 
-    private Checked check(Cut cut, Segment.Checkpoint before, Segment.Checkpoint after) throws IOException {
+    /** Without a later checkpoint, the cut may have anything that is archived. */
+    private Checked check(Cut cut, Segment.Checkpoint before, Segment.@Nullable Checkpoint after) throws IOException {
         Window lower = archiver.windowOf(before.began());
-        Window upper = archiver.windowOf(after.began());
+        Window upper = after == null ? new Window(0, Long.MAX_VALUE) : archiver.windowOf(after.began());
         ServiceChecker checker = simulation.checker();
         boolean whole = !checker.wasRewrittenAlone(upper.ended());
         List<Restored> restored = new ArrayList<>();
@@ -188,7 +234,8 @@ final class ArchiveChecker {
             for (int log = 0; log < shards.size(); log++) {
                 Committed last = entryAt(cut, log, cut.indices().get(log));
                 Committed next = entryAt(cut, log, cut.indices().get(log) + 1);
-                requireBetween(cut, log, lower, upper, whole);
+                requireBetween(
+                        cut, log, after == null ? new Window(lower.began(), Long.MAX_VALUE) : lower, upper, whole);
                 restored.add(restorer.restore(cut, log, shards.get(log), last));
                 later.add(entriesOf(cut, log).descendingMap().values().stream()
                         .map(each -> each.contents)
@@ -249,7 +296,7 @@ final class ArchiveChecker {
     }
 
     private NavigableMap<Long, Committed> entriesOf(Cut cut, int log) {
-        return Objects.requireNonNull(archived.get(cut.interval().name())).get(log);
+        return Objects.requireNonNull(archived.get(cut.interval().toString())).get(log);
     }
 
     private static UUID groupOf(Interval interval, int log) {

@@ -131,6 +131,12 @@ public final class ServiceArchive {
                     backups = backupsOf(checked);
                 }
             }
+            new ReportedTimes(checker, counts, null).restoreAll(archiver.retained());
+            if (random.chance(0.3)) {
+                ArchiveChecker harmed =
+                        new ArchiveChecker(simulation, archiver, logs, restorer, shards, counts, random);
+                new ReportedTimes(harmed, counts, null).restoreAll(List.of());
+            }
             counts.addIf(checker.isPruned(), Counted.PRUNED);
             simulation.calm();
             new ServiceRecovery(simulation, operator).demand();
@@ -139,18 +145,19 @@ public final class ServiceArchive {
                 demandWrites(simulation.anyCommand().shard());
                 demandCatchUp();
             }
-        }
-        if (!backups.isEmpty()) {
-            simulation.restoreService(backups);
-            engine.runFor(simulation.timeout());
-            simulation.nodes().forEach(operator::start);
-            new ServiceRecovery(simulation, operator).demand();
-            counts.add(Counted.STARTS);
+            if (!backups.isEmpty()) {
+                simulation.restoreService(backups);
+                engine.runFor(simulation.timeout());
+                simulation.nodes().forEach(operator::start);
+                new ServiceRecovery(simulation, operator).demand();
+                counts.add(Counted.STARTS);
+                demandCatchUp();
+            }
         }
     }
 
     private ArchiveChecker read() throws IOException {
-        return new ArchiveChecker(simulation, archiver, logs, restorer, shards, counts);
+        return new ArchiveChecker(simulation, archiver, logs, restorer, shards, counts, null);
     }
 
     /** The latest time must then have all that the shards have now. */
@@ -165,8 +172,12 @@ public final class ServiceArchive {
             throw Invariant.ARCHIVE_FOLLOWS.violatedBy("There is no new restorable time " + CATCH_UP + " T later.");
         }
         ArchiveChecker checker = read();
-        var unused = checker.restoreAny(random);
         Checked latest = checker.restoreLatest();
+        ReportedTimes reported = new ReportedTimes(checker, counts, latest);
+        reported.requireTrueFate(checker.restoreAny(random));
+        if (checker.archive().timelines().size() > 1) {
+            reported.restoreAll(List.of());
+        }
         for (int log = 0; log < shards.size(); log++) {
             History restored = latest.shards().get(log).history();
             if (!restored.startsWith(floors.get(log))) {
