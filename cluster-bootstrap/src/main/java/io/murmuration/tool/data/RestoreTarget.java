@@ -71,11 +71,11 @@ record RestoreTarget(@Nullable Instant time, boolean isEnd) {
         for (int log = 0; log < cut.indices().size(); log++) {
             List<Entry> next = cut.interval().read(log, cut.indices().get(log)).next();
             if (!next.isEmpty() && next.get(0).timeMillis() < cut.time().toEpochMilli() - SKEW_MILLIS) {
-                warnings.add(
-                        cut.interval().timeline().logs().get(log).group() + " ends before an entry with the"
-                                + " timestamp "
-                                + ArchiveTimes.format(next.get(0).timeMillis()) + ", because the clocks of a"
-                                + " leader and the archiver differed. Take the time from entity history, which allows for that.");
+                warnings.add(cut.interval().timeline().logs().get(log).group() + " ends before an entry with the"
+                        + " timestamp "
+                        + ArchiveTimes.format(next.get(0).timeMillis()) + ", because the clocks of a"
+                        + " leader and the archiver differed. Take the time from entity history,"
+                        + " which allows for that.");
                 return;
             }
         }
