@@ -157,6 +157,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
             case "stores/*/purge" -> start(request, body -> new DataRoutes(node).purge(subject, body));
             case "stores/*/hold", "stores/*/release" ->
                 start(request, body -> new DataRoutes(node).hold(subject, action.equals("hold"), body));
+            case "stores/*/outcomes" -> start(request, body -> new DataRoutes(node).outcomes(subject, body));
             case "operations/*" -> only(HttpMethods.GET, request, () -> operations.await(subject, waitOf(request)));
             case "backups/*" -> post(request, body -> CompletableFuture.completedStage(backups.download(subject)));
             case "groups/*/log/position" -> follow(request, body -> archive.position(subject, body));

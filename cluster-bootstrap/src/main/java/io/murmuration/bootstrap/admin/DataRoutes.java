@@ -8,12 +8,15 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.GroupClient;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Completed;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.Purged;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.StoreList;
 import io.murmuration.bootstrap.health.ReplicaSurvey;
 import io.murmuration.codec.ValueJson;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.data.DataAccess;
 import io.murmuration.data.EntityQuery;
+import io.murmuration.data.HoldAccess;
 import io.murmuration.data.Purge;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Keys;
@@ -65,6 +68,18 @@ record DataRoutes(LocalNode node) {
 
     Operations.Work hold(String name, boolean holds, RequestBody body) {
         return Holds.change(named(name), holds, body);
+    }
+
+    /** Stores a part of the list of a restore in one shard. */
+    Operations.Work outcomes(String name, RequestBody body) {
+        HoldAccess store = (HoldAccess) named(name);
+        body.allowing("shard", "outcomes");
+        int shard = body.has("shard") ? body.number("shard", store.shards() - 1) : 0;
+        SystemCommand command = new SystemCommand(SystemCommand.Kind.STORE_OUTCOMES, body.name("outcomes"));
+        return Operations.Work.of(
+                GroupActions.decide(store, shard, command, body.timeout())
+                        .thenApply(done -> new Completed(name, node.name())),
+                () -> "Storing the outcomes.");
     }
 
     Operations.Work purge(String name, RequestBody body) {

@@ -5,6 +5,7 @@ import io.murmuration.Explanation;
 import io.murmuration.Finding;
 import io.murmuration.MembersView;
 import io.murmuration.Membership;
+import io.murmuration.NotAppliedException;
 import io.murmuration.PendingWork;
 import io.murmuration.Replica;
 import io.murmuration.Status;
@@ -17,6 +18,9 @@ import io.murmuration.bootstrap.admin.json.GroupDocuments.Reseeded;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.SnapshotTaken;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.Transferred;
 import io.murmuration.bootstrap.health.HealthRules;
+import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.core.model.request.SystemCommand.Kind;
+import io.murmuration.data.HoldAccess;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -53,6 +57,7 @@ record GroupActions(LocalNode node, Backups backups, Replica<?> replica, Deadlin
             "timers/discard",
             "effects/retry",
             "effects/discard",
+            "effects/complete",
             "indices/rebuild");
 
     /** In election timeouts: a group without a leader for this long needs an operator, not a longer wait. */
@@ -88,7 +93,10 @@ record GroupActions(LocalNode node, Backups backups, Replica<?> replica, Deadlin
             }
             case "timers/retry" -> retryTimers(body.allowing("id", "all"));
             case "timers/discard" -> intervene(timerId(body.allowing("id")), pending::discardTimer);
-            case "effects/retry" -> intervene(effectId(body.allowing("id")), pending::retryEffect);
+            case "effects/retry" ->
+                isAll(body) ? decide(Kind.DELIVER_EFFECTS, "") : intervene(effectId(body), pending::retryEffect);
+            case "effects/complete" ->
+                decide(Kind.COMPLETE_EFFECT, isAll(body) ? "" : effectId(body).toString());
             case "effects/discard" -> intervene(effectId(body.allowing("id")), pending::discardEffect);
             case "indices/rebuild" -> intervene(body.allowing("index").name("index"), pending::rebuildIndex);
             default -> {
@@ -195,6 +203,35 @@ record GroupActions(LocalNode node, Backups backups, Replica<?> replica, Deadlin
         return all
                 ? intervene(replica.admin().pendingWork(), PendingWork::retryTimers)
                 : intervene(timerId(body), replica.admin().pendingWork()::retryTimer);
+    }
+
+    private static boolean isAll(RequestBody body) {
+        boolean all = body.allowing("id", "all").flag("all");
+        if (all && body.has("id")) {
+            throw ApiException.badRequest("Set either \"id\", or \"all\" to true.");
+        }
+        return all;
+    }
+
+    private Operations.Work decide(Kind kind, String target) {
+        return intervene(
+                new SystemCommand(kind, target),
+                (command, timeout) -> decide((HoldAccess) replica, 0, command, timeout));
+    }
+
+    /** Logs a command about the outcomes that a restore has listed. */
+    static CompletionStage<Void> decide(HoldAccess store, int shard, SystemCommand command, Duration timeout) {
+        return store.changeOutcomes(shard, command, timeout).exceptionally(failure -> {
+            Throwable cause = ApiException.unwrap(failure);
+            if (cause instanceof NotAppliedException.Unsupported) {
+                throw ApiException.declined("The outcomes of a restore need feature level " + command.featureLevel()
+                        + ", which is active once all members run this release and none holds it back with"
+                        + " murmuration.feature-level-max. Keep the effects held until then.");
+            }
+            throw cause instanceof NotAppliedException.Rejected rejected
+                    ? ApiException.declined(rejected.reason())
+                    : ApiException.of(failure);
+        });
     }
 
     private static String timerId(RequestBody body) {

@@ -9,19 +9,37 @@ import io.murmuration.tool.client.NodeClient;
 import java.util.List;
 import java.util.Objects;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** The {@code murmuration effects} command. */
 @Command(
         name = "effects",
-        description = "Lists a group's undelivered effects, retries one at once, or discards one.",
+        description = "Lists a group's undelivered effects, retries one at once, or discards one. After a"
+                + " restore, it also completes one without its handler.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  murmuration effects --url http://10.0.0.1:7626,http://10.0.0.2:7626",
             "  murmuration effects discard ID --confirm shop --url http://10.0.0.1:7626"
         })
 public final class EffectsCommand extends PendingCommand<EffectItem> {
+    @Option(
+            names = "--all",
+            description = "With retry or complete, decides on all effects that wait for a decision after \"release"
+                    + " --outcomes\", now or later. Complete leaves out those with an unknown outcome.")
+    private boolean all;
+
     EffectsCommand() {
         super("effect", EffectItem.class, "ID KEY TYPE AGE AHEAD ATTEMPTS ERROR");
+    }
+
+    @Override
+    boolean all() {
+        return all;
+    }
+
+    @Override
+    boolean canComplete() {
+        return true;
     }
 
     /** Prefers the leader, which alone knows the attempts. */

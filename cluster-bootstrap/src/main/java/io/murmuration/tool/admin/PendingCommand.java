@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -24,10 +25,15 @@ abstract class PendingCommand<T> extends ServiceCommand {
     enum Action {
         LIST,
         RETRY,
-        DISCARD
+        DISCARD,
+        COMPLETE
     }
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "ACTION", description = "list (default), retry or discard.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "ACTION",
+            description = "list (default), retry, discard, or for effects complete.")
     private Action action = Action.LIST;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = "An id from the list.")
@@ -39,7 +45,10 @@ abstract class PendingCommand<T> extends ServiceCommand {
     @Option(names = "--after", paramLabel = "POSITION", description = "Lists the next page, as the last one says.")
     private @Nullable String after;
 
-    @Option(names = "--confirm", paramLabel = "NAME", description = "The group's name. Required to discard.")
+    @Option(
+            names = "--confirm",
+            paramLabel = "NAME",
+            description = "The group's name. Required to discard, to complete, and with --all for effects.")
     private @Nullable String confirm;
 
     /** "timer" or "effect". */
@@ -54,8 +63,11 @@ abstract class PendingCommand<T> extends ServiceCommand {
         this.headings = headings;
     }
 
-    /** Whether to retry all items. */
-    boolean all() {
+    /** Whether to act on all items that wait for an operator. */
+    abstract boolean all();
+
+    /** Whether the items can wait for a decision after a restore. */
+    boolean canComplete() {
         return false;
     }
 
@@ -89,7 +101,17 @@ abstract class PendingCommand<T> extends ServiceCommand {
             return list(source(nodes), result);
         }
         Target target = locate(nodes);
-        String what = all() ? "the " + noun + "s that were set aside" : noun + " " + id;
+        String what =
+                !all() ? noun + " " + id : canComplete() ? "all doubtful effects" : "the timers that were set aside";
+        if (action == Action.COMPLETE || (all() && canComplete())) {
+            requireConfirmed(
+                    Objects.requireNonNullElse(service, target.group()),
+                    confirm,
+                    (action == Action.RETRY
+                                    ? "This delivers " + what + ", although a receiver may have them already."
+                                    : "This completes " + what + " with any listed result, without calling a handler.")
+                            + (all() ? " It also applies to those that are yet to be repeated." : ""));
+        }
         if (action == Action.DISCARD) {
             requireConfirmed(
                     target.group(),
@@ -100,13 +122,20 @@ abstract class PendingCommand<T> extends ServiceCommand {
                 all() ? Output.object().put("all", true) : Output.object().put("id", id);
         String path = target.path(noun + "s/" + action.name().toLowerCase(Locale.ROOT));
         result.accept(changeQuietly(target.node(), path, body, Completed.class).json());
-        output.line("%s %s in group %s.", action == Action.RETRY ? "Retrying" : "Discarded", what, target.group());
+        output.line(
+                "%s %s in group %s.",
+                action == Action.RETRY ? "Retrying" : action == Action.COMPLETE ? "Completing" : "Discarded",
+                what,
+                target.group());
         return true;
     }
 
     private void requireFittingArguments(String command) {
-        if (all() && (action != Action.RETRY || id != null)) {
-            throw CommandException.unusable("--all belongs to \"" + noun + "s retry\", in place of an ID.");
+        if (action == Action.COMPLETE && !canComplete()) {
+            throw CommandException.unusable("Only effects can be completed. Retry or discard a " + noun + ".");
+        } else if (all() && (action == Action.LIST || action == Action.DISCARD || id != null)) {
+            throw CommandException.unusable("--all belongs to \"" + noun + "s retry\""
+                    + (canComplete() ? " or \"effects complete\"" : "") + ", in place of an ID.");
         } else if (action == Action.LIST && id != null) {
             throw CommandException.unusable(command + " takes no ID.");
         } else if (action != Action.LIST && id == null && !all()) {

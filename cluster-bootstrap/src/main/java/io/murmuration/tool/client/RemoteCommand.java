@@ -131,7 +131,13 @@ public abstract class RemoteCommand implements Callable<Integer> {
     /** Turns to one group of a service, which gets the whole timeout. */
     protected final void continueWith(String name) {
         group = name;
+        restartTimeout();
+    }
+
+    /** Gives the next step the whole timeout. */
+    public final void restartTimeout() {
         began = System.nanoTime();
+        lastProgressAt = Duration.ZERO;
     }
 
     /** Such a name needs no escaping in a URL. */

@@ -9,6 +9,7 @@ import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.feed.FeedTable;
 import io.murmuration.core.apply.feed.ProjectionNotes.Standing;
 import io.murmuration.core.apply.feed.ProjectionRecord;
+import io.murmuration.core.apply.rows.ListedOutcomes;
 import io.murmuration.core.apply.rows.RowFormat;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.model.Codec;
@@ -65,6 +66,7 @@ final class BackupReader {
     private final Application application;
     private final Codec codec;
     private final @Nullable SourceSchema schema;
+    private final Consumer<String> lines;
     private final Mail mail = new Mail();
 
     /** Checks a backup's file or directory. */
@@ -85,6 +87,7 @@ final class BackupReader {
         }
         SqlDates.chooseTimeZone(application);
         this.application = application;
+        this.lines = lines;
         this.schema = application.hasEntities() ? new SourceSchema(application) : null;
         this.codec = application.codecOf(layout);
     }
@@ -193,11 +196,18 @@ final class BackupReader {
                 pass(shard, itemOf(each, null, head), sink);
             }
             Incarnations.Reader requests = new Incarnations.Reader();
+            long outcomes = 0;
             for (Row row = rows.next(); row != null; row = rows.next()) {
+                outcomes += ListedOutcomes.isUnused(row) ? 1 : 0;
                 if (!garbage.includes(row.key())
                         && !(CellKeys.holdsValue(row.key()) && omits(StoredRelations.nameOf(row.key()), sink))) {
                     pass(shard, itemOf(row, head, requests), sink);
                 }
+            }
+            if (outcomes > 0) {
+                lines.accept("Warning: " + shards.get(shard).info().group() + " still awaits the repetition of "
+                        + outcomes + " effects that a restore has undone. Their outcomes are left out, so a service"
+                        + " that starts from this data delivers them again. Take the data once they have passed.");
             }
         }
     }

@@ -1,41 +1,51 @@
 package io.murmuration.tool.data;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmuration.core.apply.Change;
-import io.murmuration.core.apply.ManagedTables;
-import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.apply.rows.ListedOutcome;
+import io.murmuration.core.apply.rows.ListedOutcome.Certainty;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.ManagedState;
-import io.murmuration.core.model.Payload;
-import io.murmuration.core.model.request.SourcedCommand;
-import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.core.model.request.Source;
 import io.murmuration.data.archive.DamagedFile;
 import io.murmuration.data.archive.Interval;
+import io.murmuration.data.archive.LaterEffects;
+import io.murmuration.data.archive.LaterEffects.Found;
+import io.murmuration.data.archive.LaterEffects.Outcome;
 import io.murmuration.data.archive.LogReplay;
-import io.murmuration.machine.Action;
+import io.murmuration.data.archive.Origins;
+import io.murmuration.data.archive.Origins.Repeats;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.sharding.shard.Mail;
 import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.data.EffectLines.Advice;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.io.Writer;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the effects that were delivered or discarded after a cut, as JSON Lines, for the operator to review. */
+/** Lists the effects that may have reached their receivers after a cut, as JSON Lines. Not thread-safe. */
 final class DeliveredEffects implements Closeable {
+    /** Allows for the clocks of the nodes, of the archiver and of this machine. */
+    private static final long CLOCK_MILLIS = 60_000;
+
+    /** Keeps an outcome within one request of {@code release --outcomes}. */
+    private static final int RESULT_BYTES_MAX = 32 << 10;
+
     /** What the restored service does about an effect. */
     enum Origin {
         /** It is pending at the cut, so it is delivered again with the same id. */
@@ -56,177 +66,310 @@ final class DeliveredEffects implements Closeable {
         }
     }
 
-    /** The effects that one entry after the cut has emitted. */
-    private record Undelivered(Origin origin, @Nullable UUID cause, long count) {}
-
-    /** The index and the log's time at which a group is cut. */
-    private record End(long index, long timeMillis) {}
+    /** Where a group is cut. */
+    private record End(UUID group, long index, LogTime time) {}
 
     private final Map<String, End> ends = new HashMap<>();
-    private final Writer out;
+    private final EffectLines lines;
+    private final Origins origins = new Origins();
     private final ArchivedValues values = new ArchivedValues(null);
     private final Map<Origin, Long> counts = new EnumMap<>(Origin.class);
 
+    /** For each interval that has been listed and has a successor, the time until that. */
+    private final List<Long> gapsMillis = new ArrayList<>();
+
+    /** Whether the interval that is being listed ends without a hold. */
+    private boolean unheld;
+
+    private long unknown;
+    private long dueTimers;
+    private long commands;
+    private long purgedMillis;
+
     DeliveredEffects(Path file) throws IOException {
-        out = Files.newBufferedWriter(file);
+        lines = new EffectLines(file);
     }
 
     /** Continues a replay that has reached the cut, to the end of its log. */
     void addAfterCut(LogReplay replay, String group, Consumer<Entry> progress) throws IOException {
         ends.put(
                 group,
-                new End(replay.state().applied().index(), replay.state().time().millis()));
-        add(replay, group, effect -> true, progress);
+                new End(
+                        replay.state().blueprint().id(),
+                        replay.state().applied().index(),
+                        replay.state().time()));
+        new LogListing(replay, group, true).run(progress);
     }
 
-    /** Runs the replay of a later interval, which may be that of a restored service. */
-    private void addAfterGap(LogReplay replay, String group, Consumer<Entry> progress) throws IOException {
-        End end = ends.get(group);
-        // The indices of a cluster that has started empty are low too, but its times are not.
-        add(
-                replay,
-                group,
-                effect -> end != null && effect.index() <= end.index() && effect.timeMillis() <= end.timeMillis(),
-                progress);
-    }
+    /** The listing of one log in one interval. */
+    private final class LogListing implements LaterEffects.Listener {
+        private final LogReplay replay;
+        private final String group;
+        private final boolean afterCut;
 
-    /** {@code wasPending} decides for the effects that the replay begins with. */
-    private void add(
-            LogReplay replay, String group, Predicate<ManagedState.Effect> wasPending, Consumer<Entry> progress)
-            throws IOException {
-        // By the index of their entry. The backlog bounds them.
-        Map<Long, Undelivered> undelivered = new HashMap<>();
-        Payload[] applying = new Payload[1];
-        replay.state().onResult(change -> {
-            if (emitted(change) > 0) {
-                UUID cause = applying[0] instanceof Payload.EffectCompleted completed ? completed.id() : null;
-                undelivered.put(
-                        change.meta().index(), new Undelivered(originOf(applying[0], change), cause, emitted(change)));
-            }
-        });
-        replay.applyUntil(Long.MAX_VALUE, entry -> {
-            progress.accept(entry);
-            applying[0] = entry.payload().unevaluated();
-            if (entry.payload() instanceof Payload.Proposed proposed) {
-                addIfDiscard(group, entry, proposed, replay.state().managed());
-            } else if (!(applying[0] instanceof Payload.Proposed)) {
-                addIfDelivery(group, PreparedEntry.of(entry, replay.state()), undelivered, wasPending);
-            }
-        });
-    }
+        /** Null for a shard of another layout. */
+        private final @Nullable End end;
 
-    private void addIfDelivery(
-            String group,
-            PreparedEntry next,
-            Map<Long, Undelivered> undelivered,
-            Predicate<ManagedState.Effect> wasPending) {
-        ManagedState.Effect effect = next.effect();
-        if (effect == null || !(next.payload() instanceof Payload.EffectCompleted completed)) {
-            return;
+        LogListing(LogReplay replay, String group, boolean afterCut) {
+            this.replay = replay;
+            this.group = group;
+            this.afterCut = afterCut;
+            this.end = ends.get(group);
         }
-        Undelivered siblings = undelivered.remove(effect.index());
-        if (siblings != null && siblings.count() > 1) {
-            undelivered.put(effect.index(), new Undelivered(siblings.origin(), siblings.cause(), siblings.count() - 1));
+
+        void run(Consumer<Entry> progress) throws IOException {
+            LaterEffects later = new LaterEffects(replay, afterCut, origins, DeliveredEffects::isMail, this);
+            try {
+                later.run(progress);
+            } finally {
+                unheld |= !later.isHeld(HeldWork.TIMERS) || !later.isHeld(HeldWork.EFFECTS);
+                // A timer that fires while effects are held reaches no receiver.
+                if (!later.isHeld(HeldWork.TIMERS) && !later.isHeld(HeldWork.EFFECTS)) {
+                    long since =
+                            System.currentTimeMillis() - replay.state().time().clockMillis();
+                    long horizon = Math.max(0, since) + CLOCK_MILLIS;
+                    later.dueWithin(horizon, timer -> due(timer, horizon));
+                }
+            }
         }
-        if (!isSentCommand(effect, completed)) {
-            Origin origin =
-                    siblings != null ? siblings.origin() : wasPending.test(effect) ? Origin.PENDING : Origin.UNKNOWN;
-            ObjectNode line = lineOf(group, effect.id().toString(), origin)
+
+        @Override
+        public void effect(Found found) {
+            ManagedState.Effect effect = found.effect();
+            Origin origin = originOf(found);
+            boolean discarded = found.outcome() == Outcome.DISCARDED;
+            String fields = fieldsOf(found, discarded ? Origin.DISCARDED : origin);
+            if (end == null || isMail(effect.value())) {
+                lines.add(fields, found.root().repeats() == Repeats.NO ? Advice.REVERSE : Advice.MANUAL, null);
+                return;
+            }
+            boolean pending = origin == Origin.PENDING;
+            if (pending && found.outcome() == Outcome.UNKNOWN) {
+                lines.add(fields, Advice.NONE, null);
+                return;
+            }
+            boolean known = found.outcome() == Outcome.COMPLETED
+                    && (found.result() == null || found.result().size() <= RESULT_BYTES_MAX);
+            ListedOutcome outcome = new ListedOutcome(
+                    end.group(),
+                    effect.id(),
+                    effect.index(),
+                    pending ? ListedOutcome.ofPending(effect) : ListedOutcome.identityOf(effect.key(), effect.value()),
+                    pending
+                            ? ListedOutcome.ofPending(effect)
+                            : ListedOutcome.similarityOf(effect.key(), effect.value()),
+                    sinceCut(end, effect.elapsedMillis(), effect.timeMillis()),
+                    known ? Certainty.COMPLETED : Certainty.UNKNOWN,
+                    known ? found.result() : null);
+            Source.Dependency sender = found.root().sender();
+            if (sender == null) {
+                lines.add(fields, outcome, pending ? Repeats.YES : found.root().repeats());
+            } else {
+                lines.postpone(fields, "sent " + outcome.text() + " " + sender.group() + " " + sender.index());
+            }
+        }
+
+        /** The elapsed time does not continue across a restore. */
+        private long sinceCut(End cut, long elapsedMillis, long timeMillis) {
+            return Math.max(
+                    0,
+                    afterCut
+                            ? elapsedMillis - cut.time().elapsedMillis()
+                            : timeMillis - cut.time().millis());
+        }
+
+        private Origin originOf(Found found) {
+            ManagedState.Effect effect = found.effect();
+            return switch (found.emitter()) {
+                case TIMER -> Origin.TIMER;
+                case INDIRECT -> Origin.INDIRECT;
+                case COMMAND -> Origin.COMMAND;
+                // The indices of a cluster that has started empty are low too, but its times are not.
+                case EARLIER ->
+                    end != null
+                                    && effect.index() <= end.index()
+                                    && effect.timeMillis() <= end.time().millis()
+                            ? Origin.PENDING
+                            : Origin.UNKNOWN;
+            };
+        }
+
+        private String fieldsOf(Found found, Origin origin) {
+            ManagedState.Effect effect = found.effect();
+            ObjectNode line = lineOf(effect.id().toString(), origin, found.outcome())
                     .put("key", effect.key())
-                    .put("emitted", ArchiveTimes.format(effect.timeMillis()))
-                    .put("delivered", ArchiveTimes.format(next.entry().timeMillis()));
-            if (siblings != null && siblings.cause() != null) {
-                line.put("cause", siblings.cause().toString());
+                    .put("emitted", ArchiveTimes.format(effect.timeMillis()));
+            if (found.outcome() == Outcome.UNKNOWN) {
+                unknown++;
+            } else {
+                counts.merge(origin, 1L, Long::sum);
+                if (found.outcome() == Outcome.DISCARDED) {
+                    line.put("timer", false).put("discarded", ArchiveTimes.format(found.endedMillis()));
+                } else {
+                    line.put("delivered", ArchiveTimes.format(found.endedMillis()));
+                }
             }
-            write(line, effect.value());
+            if (found.cause() != null) {
+                line.put("cause", found.cause().toString());
+            }
+            values.show(effect.value(), line);
+            if (found.result() != null) {
+                values.show(found.result(), line.putObject("result"));
+            }
+            return line.toString();
+        }
+
+        private ObjectNode lineOf(String id, Origin origin, Outcome outcome) {
+            return Output.object()
+                    .put("group", group)
+                    .put("id", id)
+                    .put("origin", origin.label())
+                    .put("outcome", outcome.name().toLowerCase(Locale.ROOT));
+        }
+
+        @Override
+        public void discarded(ManagedState.Timer timer, long timeMillis) {
+            counts.merge(Origin.DISCARDED, 1L, Long::sum);
+            ObjectNode line = lineOf(ManagedState.Timer.idOf(timer.key()), Origin.DISCARDED, Outcome.DISCARDED)
+                    .put("timer", true)
+                    .put("discarded", ArchiveTimes.format(timeMillis));
+            lines.add(values.show(timer.command(), line).toString(), Advice.MANUAL, null);
+        }
+
+        private void due(ManagedState.Timer timer, long horizonMillis) {
+            LogTime now = replay.state().time();
+            long dueIn = timer.dueMillis() - now.elapsedMillis();
+            ObjectNode line = lineOf(ManagedState.Timer.idOf(timer.key()), Origin.TIMER, Outcome.UNKNOWN)
+                    .put("timer", true)
+                    .put("due", ArchiveTimes.format(now.clockMillis() + dueIn));
+            UUID identity = ListedOutcome.ofTimer(timer.key());
+            String outcome = end == null
+                    ? "-"
+                    : new ListedOutcome(
+                                    end.group(),
+                                    new UUID(
+                                            identity.getMostSignificantBits(),
+                                            replay.state().applied().index()),
+                                    replay.state().applied().index() + 1,
+                                    identity,
+                                    identity,
+                                    sinceCut(end, now.elapsedMillis(), now.millis()) + horizonMillis,
+                                    Certainty.UNKNOWN,
+                                    null)
+                            .text();
+            lines.postpone(
+                    values.show(timer.command(), line).toString(),
+                    "due " + outcome + " " + gapsMillis.size() + " " + dueIn);
+        }
+
+        /** This restore undoes the storing of an earlier list. That of a later timeline has other lines already. */
+        @Override
+        public void stored(ListedOutcome outcome) {
+            if (afterCut && end != null) {
+                long earlier =
+                        replay.state().time().elapsedMillis() - end.time().elapsedMillis();
+                boolean known = outcome.certainty() != Certainty.UNKNOWN;
+                lines.add(
+                        lineOf(outcome.id().toString(), Origin.UNKNOWN, known ? Outcome.COMPLETED : Outcome.UNKNOWN)
+                                .put("earlierList", true)
+                                .toString(),
+                        outcome.certainty() == Certainty.REPEATS ? Advice.AUTOMATIC : Advice.DECIDE,
+                        outcome.forRestoreOf(end.group(), earlier));
+            }
+        }
+
+        @Override
+        public void command() {
+            commands++;
+        }
+
+        @Override
+        public void purged(long timeMillis) {
+            purgedMillis = Math.max(purgedMillis, timeMillis);
         }
     }
 
-    private void addIfDiscard(String group, Entry entry, Payload.Proposed proposed, ManagedTables pending) {
-        SystemCommand command = SystemCommand.of(SourcedCommand.unwrap(proposed.command()));
-        if (command == null) {
-            return;
-        }
-        ManagedState.Effect effect =
-                command.kind() == SystemCommand.Kind.DISCARD_EFFECT ? pending.effects.find(command.target()) : null;
-        ManagedState.Timer timer =
-                command.kind() == SystemCommand.Kind.DISCARD_TIMER ? pending.timers.named(command.target()) : null;
-        Encoded value = effect != null ? effect.value() : timer != null ? timer.command() : null;
-        if (value != null) {
-            write(
-                    lineOf(group, command.target(), Origin.DISCARDED)
-                            .put("timer", timer != null)
-                            .put("discarded", ArchiveTimes.format(entry.timeMillis())),
-                    value);
-        }
-    }
-
-    private static Origin originOf(Payload payload, Change change) {
-        if (payload instanceof Payload.Tick || payload instanceof Payload.Resume) {
-            return Origin.TIMER;
-        }
-        return payload instanceof Payload.Proposed
-                        && !Mail.isEnvelope(change.command().manifest())
-                ? Origin.COMMAND
-                : Origin.INDIRECT;
-    }
-
-    private static long emitted(Change change) {
-        return change.actions().stream()
-                .filter(each -> each.action() instanceof Action.Emit)
-                .count();
-    }
-
-    /** A command for another entity is undone with the rest. Within a group, it is its own result. */
-    private static boolean isSentCommand(ManagedState.Effect effect, Payload.EffectCompleted completed) {
-        String type = effect.value().manifest();
-        return Mail.isEnvelope(type)
-                || RequestOrAnswer.isNamedIn(type)
-                || effect.value().equals(completed.result());
-    }
-
-    private ObjectNode lineOf(String group, String id, Origin origin) {
-        counts.merge(origin, 1L, Long::sum);
-        return Output.object().put("group", group).put("id", id).put("origin", origin.label());
-    }
-
-    private void write(ObjectNode line, Encoded value) {
-        try {
-            out.write(values.show(value, line) + "\n");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private static boolean isMail(Encoded effect) {
+        return Mail.isEnvelope(effect.manifest()) || RequestOrAnswer.isNamedIn(effect.manifest());
     }
 
     /**
-     * Continues the list through the intervals that follow the cut's, and returns the last one. A damaged file shortens
-     * the list, but does not fail the restore.
+     * Continues the list through the intervals that follow the cut's, ends it, and returns the last interval. A damaged
+     * file shortens the list, but does not fail the restore.
      */
     Interval addLaterIntervals(ArchiveReader reader, Interval ofCut, List<String> warnings) throws IOException {
+        Instant cut = Instant.ofEpochMilli(ends.values().stream()
+                .mapToLong(end -> end.time().millis())
+                .max()
+                .orElseThrow());
         Interval last = ofCut;
         for (Interval later : reader.archive.intervals().stream()
-                .sorted(Comparator.comparing(Interval::from))
+                .dropWhile(each -> !each.toString().equals(ofCut.toString()))
+                .skip(1)
+                .filter(each -> !each.covers(cut)) // That is another history of the same time.
                 .toList()) {
-            if (later.from().isAfter(last.until())) {
+            if (unheld || sameGroups(last, later)) {
                 warnings.add(
                         "The list lacks the effects that were delivered between " + ArchiveTimes.format(last.until())
                                 + " and " + ArchiveTimes.format(later.from()) + ", which the archive does not cover.");
-                addInterval(reader, later, warnings);
-                last = later;
+            } else {
+                warnings.add("The list lacks any effects that a restored service has delivered before "
+                        + ArchiveTimes.format(later.from()) + ", when its archive begins.");
             }
+            gapsMillis.add(Duration.between(last.until(), later.from()).toMillis());
+            unheld = false;
+            addInterval(reader, later, warnings);
+            last = later;
         }
+        lines.resume(this::addPostponed);
+        warn(last, warnings);
         return last;
+    }
+
+    private static boolean sameGroups(Interval one, Interval other) {
+        return one.timeline().logs().equals(other.timeline().logs());
     }
 
     private void addInterval(ArchiveReader reader, Interval interval, List<String> warnings) throws IOException {
         for (int log = 0; log < interval.timeline().logs().size(); log++) {
             String group = interval.timeline().logs().get(log).group();
             try (LogReplay replay = reader.replay(interval, interval.baseAt(interval.from()), log)) {
-                addAfterGap(replay, group, entry -> reader.reached("Listing the later effects of", group, entry));
+                new LogListing(replay, group, false)
+                        .run(entry -> reader.reached("Listing the later effects of", group, entry));
             } catch (DamagedFile damaged) {
+                unheld = true;
                 warnings.add(damaged.getMessage() + " The backup does not need it, but the list lacks later effects of "
                         + group + " in timeline " + interval.name() + ".");
             }
+        }
+    }
+
+    private void addPostponed(String fields, String note) {
+        List<String> words = List.of(note.split(" ", -1));
+        ListedOutcome outcome = ListedOutcome.parse(words.get(1));
+        long number = Long.parseLong(words.get(3));
+        if (words.get(0).equals("sent")) {
+            Source.Dependency sender = new Source.Dependency(UUID.fromString(words.get(2)), number);
+            lines.add(fields, Objects.requireNonNull(outcome), origins.resolve(sender));
+            return;
+        }
+        int interval = Integer.parseInt(words.get(2));
+        if (interval == gapsMillis.size() || number <= gapsMillis.get(interval) + CLOCK_MILLIS) {
+            dueTimers++;
+            lines.add(fields, outcome == null ? Advice.MANUAL : Advice.DECIDE, outcome);
+        }
+    }
+
+    private void warn(Interval last, List<String> warnings) {
+        if (unheld && unknown + dueTimers > 0) {
+            warnings.add("The archive ends at " + ArchiveTimes.format(last.until()) + " without a hold of timers and"
+                    + " effects. If the service ran on, timers may have fired and effects may have been delivered"
+                    + " later. The list has those that were pending or due, with the outcome \"unknown\".");
+        }
+        if (purgedMillis > 0) {
+            warnings.add("Purged data returns: the backup is from before the purge of "
+                    + ArchiveTimes.format(purgedMillis) + ". Repeat the deletions that were made after the restored"
+                    + " time, and run \"murmuration purge\" again.");
         }
     }
 
@@ -238,8 +381,55 @@ final class DeliveredEffects implements Closeable {
         return counts.values().stream().mapToLong(Long::longValue).sum() - count(Origin.DISCARDED);
     }
 
+    /** Prints what the restore discards, and what it cannot undo. */
+    void print(Output output, Instant until, Path list) {
+        output.line("Accepted commands of callers that the backup lacks: %,d.", commands);
+        output.line(
+                "Effects delivered after that time, until the archive ends at %s: %,d.",
+                ArchiveTimes.format(until), delivered());
+        line(output, count(Origin.PENDING), "were pending, and keep their ids.");
+        line(output, count(Origin.TIMER), "came from timers, which can emit them again with NEW ids.");
+        line(output, count(Origin.INDIRECT), "came from sent commands or results of effects, which can do so too.");
+        line(output, count(Origin.COMMAND), "came from commands that are now undone.");
+        line(output, count(Origin.UNKNOWN), "were emitted in a gap of the archive, or before a resharding.");
+        if (unknown + dueTimers > 0) {
+            output.line("The outcome is unknown for %,d pending effects and %,d due timers.", unknown, dueTimers);
+        }
+        if (Arrays.stream(Advice.values()).anyMatch(advice -> lines.count(advice) > 0)) {
+            output.line("They are listed in %s, each with its outcome and advice:", list);
+        }
+        advise(output, Advice.AUTOMATIC, "\"release --outcomes\" keeps them from being delivered again.");
+        advise(output, Advice.DECIDE, "after \"release --outcomes\", a repetition waits in \"murmuration effects\".");
+        advise(output, Advice.REVERSE, "the restored state does not know of them, so reverse them if necessary.");
+        advise(output, Advice.NONE, "they are delivered again with the same ids.");
+        advise(output, Advice.MANUAL, "compare them with the held work before you release it.");
+    }
+
+    private void advise(Output output, Advice advice, String sentence) {
+        line(output, lines.count(advice), advice.label() + ": " + sentence);
+    }
+
+    private static void line(Output output, long count, String predicate) {
+        if (count > 0) {
+            output.line("  %,d %s", count, predicate);
+        }
+    }
+
+    /** Adds the counts to the result of the restore, and to its object {@code effects}. */
+    void json(ObjectNode result, ObjectNode effects) {
+        for (Origin origin : Origin.values()) {
+            effects.put(origin.label(), count(origin));
+        }
+        effects.put("unknownOutcomes", unknown).put("dueTimers", dueTimers).put("endsHeld", !unheld);
+        ObjectNode advice = effects.putObject("advice");
+        for (Advice each : Advice.values()) {
+            advice.put(each.label(), lines.count(each));
+        }
+        result.put("discardedCommands", commands);
+    }
+
     @Override
     public void close() throws IOException {
-        out.close();
+        lines.close();
     }
 }

@@ -221,27 +221,8 @@ public final class TimeRestore {
                 result.backup().stops.stream()
                         .map(stop -> Output.row(
                                 stop.group(), stop.index(), ArchiveTimes.format(stop.timeMillis()), stop.applied())));
-        DeliveredEffects effects = result.effects();
-        output.line(
-                "Effects delivered after that time, until the archive ends at %s: %,d.%s",
-                ArchiveTimes.format(result.listedUntil()),
-                effects.delivered(),
-                effects.delivered() == 0 ? "" : " They are listed in " + list + ".");
-        line(output, effects.count(Origin.PENDING), "were pending, and are delivered again with the same ids.");
-        line(output, effects.count(Origin.TIMER), "came from timers, which can emit them again with NEW ids.");
-        line(
-                output,
-                effects.count(Origin.INDIRECT),
-                "came from sent commands or results of effects, which can do so too.");
-        line(output, effects.count(Origin.COMMAND), "came from commands that are now undone.");
-        line(output, effects.count(Origin.UNKNOWN), "were emitted in a gap of the archive, or before a resharding.");
+        result.effects().print(output, result.listedUntil(), list);
         result.warnings().forEach(warning -> output.progress("Warning: " + warning));
-    }
-
-    private static void line(Output output, long count, String predicate) {
-        if (count > 0) {
-            output.line("  %,d %s", count, predicate);
-        }
     }
 
     private static ObjectNode json(Result result, Path target, Path list) {
@@ -261,9 +242,7 @@ public final class TimeRestore {
         ObjectNode effects = json.putObject("effects")
                 .put("file", list.toString())
                 .put("until", ArchiveTimes.format(result.listedUntil()));
-        for (Origin origin : Origin.values()) {
-            effects.put(origin.label(), result.effects().count(origin));
-        }
+        result.effects().json(json, effects);
         result.warnings().forEach(json.putArray("warnings")::add);
         return json;
     }

@@ -1,6 +1,7 @@
 package io.murmuration.data;
 
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.internal.FeedAccess;
 import io.murmuration.machine.internal.HeldWork;
 import java.time.Duration;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 public interface HoldAccess extends FeedAccess {
     /** Logs a hold or a release in a shard. */
     CompletionStage<Void> changeHold(int shard, boolean holds, Set<HeldWork> work, Duration timeout);
+
+    /** Logs a command about the outcomes that a restore has listed. */
+    CompletionStage<Void> changeOutcomes(int shard, SystemCommand change, Duration timeout);
 
     /** Reads a shard's hold linearizably. */
     CompletionStage<Reading> readHold(int shard, Duration timeout);

@@ -6,6 +6,7 @@ import io.murmuration.GroupClient;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
 import io.murmuration.Versioned;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.data.DataAccess;
 import io.murmuration.data.EntityQuery;
 import io.murmuration.data.HoldAccess;
@@ -418,6 +419,11 @@ public final class RoutedService implements ShardedService, HoldAccess, DataAcce
     @Override
     public CompletionStage<Void> changeHold(int shard, boolean holds, Set<HeldWork> work, Duration timeout) {
         return slots.get(shard).call(timeout, (client, left) -> ((HoldAccess) client).changeHold(0, holds, work, left));
+    }
+
+    @Override
+    public CompletionStage<Void> changeOutcomes(int shard, SystemCommand change, Duration timeout) {
+        return slots.get(shard).call(timeout, (client, left) -> ((HoldAccess) client).changeOutcomes(0, change, left));
     }
 
     @Override

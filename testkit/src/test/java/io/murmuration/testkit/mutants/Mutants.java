@@ -41,6 +41,7 @@ final class Mutants {
         all.addAll(ReadBackMutants.limits());
         all.addAll(ArchiverMutants.pins());
         all.addAll(ArchiverMutants.copying());
+        all.addAll(OutcomeMutants.all());
         all.addAll(BudgetMutants.lending());
         all.addAll(SlowMemberMutants.all());
         all.addAll(SnapshotMutants.keeping());

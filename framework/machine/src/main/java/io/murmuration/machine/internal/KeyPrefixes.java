@@ -63,6 +63,11 @@ public final class KeyPrefixes {
     /** An idempotency key, to its position. */
     public static final byte KEY_BY_NAME = 9;
 
+    // After NO_ENTITY and QUEUED, where no name in UTF-8 begins
+
+    /** The outcomes of the effects that a restore has undone. */
+    public static final byte OUTCOMES = (byte) 0xFE;
+
     // After NO_ENTITY: the feed. Replicas may differ from FEED_HEAD on.
 
     /** A projection's name, to its record. */

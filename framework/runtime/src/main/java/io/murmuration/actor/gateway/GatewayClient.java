@@ -271,6 +271,11 @@ public sealed class GatewayClient implements GroupClient, HoldAccess, DataAccess
     }
 
     @Override
+    public CompletionStage<Void> changeOutcomes(int shard, SystemCommand change, Duration timeout) {
+        return submitter.submit(change, timeout);
+    }
+
+    @Override
     public CompletionStage<HoldAccess.Reading> readHold(int shard, Duration timeout) {
         return submitter
                 .<IndexedReply>call(

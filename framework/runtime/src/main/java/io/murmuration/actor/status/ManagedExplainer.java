@@ -201,12 +201,19 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                 effect.attempts(),
                 error,
                 error.endsWith(".") ? "" : ".",
-                effect.resultWaits()
-                        ? "It completes by itself when that cause has ended. Discarding it would lose its result."
-                        : "Repair its receiver, or run " + Remedy.discardEffect(effect.id()) + ".",
+                remedyOf(effect),
                 heldUp(effect.partitions()),
                 view.delivering().failing(),
                 view.effects());
+    }
+
+    private static String remedyOf(ManagedView.Failing effect) {
+        if (effect.resultWaits()) {
+            return "It completes by itself when that cause has ended. Discarding it would lose its result.";
+        }
+        return effect.attempts() == 0
+                ? "Its handler has not been called."
+                : "Repair its receiver, or run " + Remedy.discardEffect(effect.id()) + ".";
     }
 
     private static String heldUp(List<String> partitions) {

@@ -213,6 +213,9 @@ public final class AppliedState<S> {
             rows.begin(next.index());
             managed.moveTo(rows);
         }
+        if (rules.storesHold()) {
+            OutcomeEntries.end(managed, next);
+        }
         FeedRows events = storedFeed();
         if (events != null) {
             events.trim(next.index(), next.time().elapsedMillis());

@@ -102,6 +102,9 @@ public final class EntryApplier {
         }
         chain.add(next, change.result().kind(), change.result().digest());
         state.perform(change);
+        if (state.rules().storesHold() && state.managed().outcomes.isActive()) {
+            OutcomeEntries.folded(state.managed().outcomes, next, change);
+        }
     }
 
     private void open(PreparedEntry next, Payload.OpenSession asked, @Nullable ReplyBatcher answers) {

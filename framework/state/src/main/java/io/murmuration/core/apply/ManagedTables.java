@@ -1,6 +1,7 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.feed.FeedRows;
+import io.murmuration.core.apply.rows.ListedOutcomes;
 import io.murmuration.core.apply.rows.ManagedRows;
 import io.murmuration.core.apply.rows.RowEffects;
 import io.murmuration.core.apply.rows.RowKeys;
@@ -43,6 +44,7 @@ public final class ManagedTables {
     public IdempotencyKeys keys;
     public int version;
     public final StoredHold hold;
+    public final ListedOutcomes outcomes;
 
     /**
      * No timer that is due after this elapsed time has been retried. It is not replicated, so after a snapshot is
@@ -83,6 +85,7 @@ public final class ManagedTables {
                 : new RowKeys(rows, state.retention(), counters.keys());
         version = state.version();
         hold = new StoredHold(state.held());
+        outcomes = new ListedOutcomes(rows, this::areRows);
     }
 
     public boolean isEmpty() {
@@ -211,6 +214,7 @@ public final class ManagedTables {
     }
 
     void remove(String queue, ManagedState.Effect effect) {
+        outcomes.removed(effect);
         effects.remove(queue, effect);
         if (mayResume != null && timers.countIn(queue) > 0) {
             mayResume.accept(queue);

@@ -1,6 +1,7 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.feed.FeedRows;
+import io.murmuration.core.apply.rows.ListedOutcomes.Verdict;
 import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ManagedState;
@@ -23,6 +24,9 @@ final class SystemCommands {
             case REBUILD_INDEX -> SchemaEntries.rebuild(intervention.target(), state, next);
             case HOLD -> tables.hold.change(true, intervention.target(), next.index());
             case RELEASE -> tables.hold.change(false, intervention.target(), next.index());
+            case STORE_OUTCOMES -> OutcomeEntries.store(intervention.target(), state, now);
+            case COMPLETE_EFFECT -> OutcomeEntries.complete(intervention.target(), tables, now);
+            case DELIVER_EFFECTS -> OutcomeEntries.decideAll(Verdict.DELIVER, tables, now);
             case RETRY_TIMER -> timer(intervention.target(), false, state, now);
             case DISCARD_TIMER -> timer(intervention.target(), true, state, now);
             case RETRY_TIMERS -> retryAll(tables, now);
@@ -104,6 +108,7 @@ final class SystemCommands {
             tables.remove(queue, effect);
             DiscardedRequests.discarded(effect, tables.timers, now);
         } else if (first.id().equals(effect.id())) {
+            OutcomeEntries.retried(effect, tables, now);
             tables.effects.report(queue);
         } else {
             return new Reply.Declined(

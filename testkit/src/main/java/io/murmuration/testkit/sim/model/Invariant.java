@@ -108,6 +108,7 @@ public enum Invariant {
     RESTORABLE("Each time that an archive has reported or lists can be restored, from one history without a gap."),
     CUT_CLOSED("In a cut, each sent command is applied once or still pending, and each applied one was sent."),
     CUT_IN_TIME("A cut has all that preceded the checkpoint before its time, and nothing that followed the next one."),
+    LISTED_OUTCOMES("The list of a restore has each effect that a receiver saw after the cut, and no false outcome."),
     RESTORED_STATE("A shard that is restored from an archive has the state that its replicas had at that index."),
     ARCHIVE_FOLLOWS("An archiver never fails or stops writes, and the archive catches up after the faults end."),
     LAW("Every state satisfies the predicates passed to always(), and no assertion of a handler fails."),

@@ -247,6 +247,7 @@ final class ArchiveChecker {
                         && next.at < upper.began()
                         && next.entry.timeMillis() <= cut.time().toEpochMilli();
             }
+            new OutcomeListChecker(simulation, logs, restorer, shards, counts).check(cut);
             if (cut.interval().timeline().isSharded()) {
                 counts.addIf(
                         SentAtCut.requireClosed(restored, later, shard -> !whole && checker.isInconsistent(shard)),

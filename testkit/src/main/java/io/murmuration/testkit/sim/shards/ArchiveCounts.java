@@ -19,6 +19,8 @@ public final class ArchiveCounts {
         DISCARDED("cuts that are marked as discarded"),
         POSSIBLY_DISCARDED("as possibly discarded"),
         STATES("states compared"),
+        OUTCOMES("listed outcomes compared"),
+        UNKNOWN_OUTCOMES("unknown ones"),
         STARTS("services started from a cut"),
         TIMELINES("timelines ended"),
         GAPS("of them by a gap"),

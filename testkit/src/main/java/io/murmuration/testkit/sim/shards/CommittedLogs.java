@@ -65,6 +65,15 @@ final class CommittedLogs implements SimObserver {
         return entries.getOrDefault(new Position(group, index), List.of());
     }
 
+    /** The entries of all histories of a group, in no order. */
+    List<Entry> of(UUID group) {
+        return entries.entrySet().stream()
+                .filter(each -> each.getKey().group().equals(group))
+                .flatMap(each -> each.getValue().stream())
+                .map(each -> each.entry)
+                .toList();
+    }
+
     @Nullable
     Committed find(UUID group, Entry entry) {
         for (Committed each : at(group, entry.index())) {

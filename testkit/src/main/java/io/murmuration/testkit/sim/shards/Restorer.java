@@ -68,11 +68,16 @@ final class Restorer {
         this.counts = counts;
     }
 
+    /** Loads the base of a cut. */
+    LogReplay open(Cut cut, int log, int shard) throws IOException {
+        LogReplay.Setup setup = new LogReplay.Setup(machines.apply(shard), states, settings, scratch, changesBytes);
+        return new LogReplay(cut.interval(), cut.base(), log, setup);
+    }
+
     /** {@code last} is the entry at which the cut ends, if the simulator can tell. */
     Restored restore(Cut cut, int log, int shard, @Nullable Committed last) throws IOException {
-        LogReplay.Setup setup = new LogReplay.Setup(machines.apply(shard), states, settings, scratch, changesBytes);
         long index = cut.indices().get(log);
-        try (LogReplay replay = new LogReplay(cut.interval(), cut.base(), log, setup)) {
+        try (LogReplay replay = open(cut, log, shard)) {
             Committed seen = last;
             while (seen != null && seen.contents == null) {
                 seen = seen.previous;

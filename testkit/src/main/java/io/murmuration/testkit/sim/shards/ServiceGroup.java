@@ -97,7 +97,11 @@ final class ServiceGroup extends EngineGroup {
                 node.group().codec(),
                 RESULT_BYTES_MAX,
                 job -> engine.later(
-                        node, ActorKind.MACHINE, engine.random("handlers").around(50 * FaultProfile.MICRO), "", job));
+                        node,
+                        ActorKind.MACHINE,
+                        engine.random("handlers").around(50 * FaultProfile.MICRO),
+                        "",
+                        () -> simulation.receipts().run(node.groupId(), job)));
     }
 
     @Override

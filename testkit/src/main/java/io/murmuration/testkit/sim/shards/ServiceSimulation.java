@@ -50,6 +50,7 @@ public final class ServiceSimulation {
 
     private final SimEngine engine;
     private final ServiceRun run;
+    private final Receipts receipts = new Receipts();
     private final List<ServiceGroup> groups = new ArrayList<>();
     private final ShardedGroup<?> service;
     private final List<ShardedGroup<TracedService.Traced>> releases;
@@ -223,6 +224,11 @@ public final class ServiceSimulation {
             try {
                 CompletableFuture<?> stage = NestedStages.flatten(handler.handle(effect, delivery), Runnable::run);
                 if (stage.isDone()) {
+                    receipts.add(
+                            delivery,
+                            engine.now(),
+                            effect,
+                            stage.exceptionally(failed -> null).join());
                     return stage;
                 }
                 stage.cancel(false);
@@ -335,6 +341,15 @@ public final class ServiceSimulation {
 
     Operator operator() {
         return faults.operator();
+    }
+
+    Receipts receipts() {
+        return receipts;
+    }
+
+    /** Whether the application has a handler for an effect. */
+    boolean handles(Object effect) {
+        return run.handlers().keySet().stream().anyMatch(type -> type.isInstance(effect));
     }
 
     ServiceChecker checker() {

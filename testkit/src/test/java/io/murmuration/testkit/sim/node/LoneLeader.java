@@ -30,12 +30,14 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.testkit.sim.disk.SimDisk;
 import io.murmuration.testkit.sim.model.SimCodec;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -162,6 +164,22 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
         sequence++;
         return commit(new Payload.Proposed(
                 1, sequence, sequence, key == null ? encoded : new KeyedCommand(key, 1, encoded).wrapped()));
+    }
+
+    /** Logs an operator's command. */
+    void intervene(SystemCommand.Kind kind, String target) {
+        sequence++;
+        commit(new Payload.Proposed(1, sequence, sequence, new SystemCommand(kind, target).encoded()));
+    }
+
+    /** Lets much time pass, in the longest steps that count in full. */
+    void skip(Duration time) {
+        for (long left = time.toMillis(); left > 0; left -= LogTime.STEP_MILLIS_MAX) {
+            pass(5);
+            millis += LogTime.STEP_MILLIS_MAX - 10;
+            intervene(SystemCommand.Kind.RETRY_TIMERS, ""); // keeps the session alive
+            pass(5);
+        }
     }
 
     DryRun.Result dryRun(Payload payload, VoterTypes voters) {

@@ -34,7 +34,10 @@ public record SystemCommand(Kind kind, String target) {
             Kind.PURGE,
             Kind.REBUILD_INDEX,
             Kind.HOLD,
-            Kind.RELEASE);
+            Kind.RELEASE,
+            Kind.STORE_OUTCOMES,
+            Kind.COMPLETE_EFFECT,
+            Kind.DELIVER_EFFECTS);
 
     /** What an operator can do. */
     public enum Kind {
@@ -57,11 +60,17 @@ public record SystemCommand(Kind kind, String target) {
         /** Adds the kinds of work that the target lists to the group's hold. */
         HOLD,
         /** Removes them from it. */
-        RELEASE
+        RELEASE,
+        /** Stores outcomes from the list of a restore. The target has their texts, separated by spaces. */
+        STORE_OUTCOMES,
+        /** Lets a doubtful effect complete with its listed result. An empty target stands for all. */
+        COMPLETE_EFFECT,
+        /** Lets all doubtful effects be delivered. */
+        DELIVER_EFFECTS
     }
 
     public int featureLevel() {
-        if (kind == Kind.HOLD || kind == Kind.RELEASE) {
+        if (KINDS.indexOf(kind) >= KINDS.indexOf(Kind.HOLD)) {
             return FeatureLevel.BOUNDED_REPLIES;
         }
         if (kind == Kind.REBUILD_INDEX) {

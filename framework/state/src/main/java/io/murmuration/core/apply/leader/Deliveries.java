@@ -4,6 +4,8 @@ import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.leader.LeaderPort.Attempt;
+import io.murmuration.core.apply.rows.ListedOutcomes;
+import io.murmuration.core.apply.rows.ListedOutcomes.Verdict;
 import io.murmuration.core.apply.rows.RowEffects;
 import io.murmuration.core.apply.tables.EffectBacklog;
 import io.murmuration.core.apply.tables.ReplyLimits;
@@ -27,6 +29,7 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +58,8 @@ final class Deliveries {
     private final DeliveryLimits limits;
     private final MachineOptions.Backlog backlogLimit;
     private final LeaderPort port;
+    /** Receives the entries that complete an effect without an attempt. */
+    private final Consumer<Payload> completions;
     /** Null if the state machine has no relayed effects. */
     private final @Nullable Codec codec;
 
@@ -180,7 +185,13 @@ final class Deliveries {
         }
     }
 
-    Deliveries(Blueprint<?> blueprint, AppliedState<?> state, DeliveryLimits limits, LeaderPort port) {
+    Deliveries(
+            Blueprint<?> blueprint,
+            AppliedState<?> state,
+            DeliveryLimits limits,
+            LeaderPort port,
+            Consumer<Payload> completions) {
+        this.completions = completions;
         this.state = state;
         this.owners = new EffectOwners(state);
         this.shares = new PartitionShares(state);
@@ -319,11 +330,14 @@ final class Deliveries {
 
     /** A held effect is never tracked, so it takes no memory and has no attempt. Sent commands are not held. */
     private boolean isHeld(ManagedState.Effect effect) {
+        return holds && !isSent(effect);
+    }
+
+    private boolean isSent(ManagedState.Effect effect) {
         try {
-            return holds
-                    && !limits.sent().includes(effect.value(), state.blueprint().codec());
+            return limits.sent().includes(effect.value(), state.blueprint().codec());
         } catch (RuntimeException undecodable) {
-            return true;
+            return false;
         }
     }
 
@@ -465,8 +479,37 @@ final class Deliveries {
         return earlier != null;
     }
 
+    /** Returns true unless the effect is to be delivered. After a restore, its receiver may have it already. */
+    private boolean repeatsListed(Head head, long now) {
+        ListedOutcomes outcomes = state.managed().outcomes;
+        ManagedState.Effect effect =
+                state.rules().storesHold() && outcomes.isActive() ? backlog().first(head.queue) : null;
+        ListedOutcomes.Match match = effect == null ? null : outcomes.match(effect);
+        if (effect == null || match == null || match.verdict() == Verdict.DELIVER || isSent(effect)) {
+            return false;
+        }
+        Encoded result = match.result();
+        int bytes = result == null ? 0 : DeliveryBytes.of(result);
+        if (match.verdict() == Verdict.ASK) {
+            head.waits = Math.min(head.waits + 1, Long.SIZE);
+            head.resultWaits = false;
+            retryLater(head, match.question(), null, now);
+        } else if (inFlight.admits(head.account, bytes)) {
+            head.waits = Math.min(head.waits + 1, Long.SIZE); // If its result is refused, the retries back off.
+            head.hold(bytes);
+            head.succeeded = true;
+            holdingUp.remove(head);
+            failing.remove(head);
+            completions.accept(new Payload.EffectCompleted(head.queue, head.id, result));
+        } else {
+            head.deadline = Deadline.after(now, limits.backoffNanos(1, head.id.hashCode()));
+            retries.offer(head);
+        }
+        return true;
+    }
+
     private void startOrWait(Head head, long now) {
-        if (awaitsEarlier(head, now)) {
+        if (awaitsEarlier(head, now) || repeatsListed(head, now)) {
             return;
         }
         if (!head.fits() || withoutMemory.containsKey(head.account)) {

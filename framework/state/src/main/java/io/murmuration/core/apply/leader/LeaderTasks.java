@@ -89,7 +89,7 @@ public final class LeaderTasks {
         this.pressure = new KeyPressure(state, options);
         this.port = port;
         this.setting = limits.held();
-        this.deliveries = new Deliveries(machine.blueprint(), state, limits, port);
+        this.deliveries = new Deliveries(machine.blueprint(), state, limits, port, unsent::add);
         this.relations = state.schema() == null ? null : new RelationSupport(state, state.schema(), port);
         this.dryRuns = new DryRuns(
                 machine.blueprint(),

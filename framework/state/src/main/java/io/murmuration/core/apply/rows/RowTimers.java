@@ -1,5 +1,6 @@
 package io.murmuration.core.apply.rows;
 
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
@@ -248,6 +249,11 @@ public final class RowTimers implements Timers {
             items.add(new RowPage.Item<>(timerOf(row), RowKind.numberIn(row.key(), 1), 0));
         }
         return new RowPage<>(count(), items, items.size() < keys.size());
+    }
+
+    /** Whether a version of the table has a timer with this key. */
+    public static boolean isPending(RowTable table, String key) {
+        return table.valueOf(RowKind.TIMER_BY_ID.named(Timer.idOf(key))).length > 0;
     }
 
     /**

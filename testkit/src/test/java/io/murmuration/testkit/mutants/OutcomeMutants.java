@@ -1,0 +1,42 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs in the list of effects of a restore, and in the recognition of their repetitions. */
+final class OutcomeMutants {
+    private static final String RULE = "continuous backup";
+    private static final String LIST = "data/archive/LaterEffects.java";
+    private static final String ROWS = "core/apply/rows/ListedOutcomes.java";
+    private static final String TEST = "io.murmuration.testkit.sim.node.ListedOutcomesTest#";
+    private static final String ONCE = TEST + "eachOutcomeStandsForOneEffectThroughRestartsAndRepeatedUploads";
+    private static final String LATE = TEST + "anOutcomeWithoutARepetitionSkipsNoLaterEffectAndExpires";
+
+    private OutcomeMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("list has only logged outcomes", RULE, "a delivered effect is not listed")
+                        .patch(LIST, "boolean attempted = !held ||", "boolean attempted = held &&")
+                        .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
+                        .caughtBy("LISTED_OUTCOMES"),
+                Mutant.of("list drops results", RULE, "an entity waits for a result for ever")
+                        .patch(LIST, "Outcome.COMPLETED, timeMillis, result)", "Outcome.COMPLETED, timeMillis, null)")
+                        .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
+                        .caughtBy("LISTED_OUTCOMES"),
+                Mutant.of("outcome is not used up", RULE, "later periods are never charged")
+                        .patch("core/apply/ManagedTables.java", "outcomes.removed(effect);", "")
+                        .caughtByUnitTest(ONCE),
+                Mutant.of("outcome is stored twice", RULE, "a repeated release skips another charge")
+                        .patch(ROWS, " && !has(key(STORED, outcome.id()))", "")
+                        .caughtByUnitTest(ONCE),
+                Mutant.of("expired outcome is stored again", RULE, "an old list skips a new charge")
+                        .patch(ROWS, "now.expiredIndex = now.highestIndex;", "")
+                        .caughtByUnitTest(LATE),
+                Mutant.of("outcome waits for ever", RULE, "a later charge with an equal value is skipped")
+                        .patch(ROWS, "outcome != null && expected && equal", "outcome != null && equal")
+                        .caughtByUnitTest(LATE),
+                Mutant.of("outcome matches a caller's effect", RULE, "a new purchase gets an old receipt")
+                        .patch(ROWS, " || has(key(NEW, effect.index()))", "")
+                        .caughtByUnitTest(TEST + "theNewEffectOfACallerIsNeitherSkippedNorQuestioned"));
+    }
+}
