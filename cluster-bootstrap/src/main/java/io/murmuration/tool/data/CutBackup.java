@@ -2,8 +2,11 @@ package io.murmuration.tool.data;
 
 import io.murmuration.BackupInfo;
 import io.murmuration.actor.format.BackupFormat;
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.data.archive.Cut;
 import io.murmuration.data.archive.DamagedFile;
 import io.murmuration.data.archive.LogReplay;
@@ -32,6 +35,8 @@ final class CutBackup {
      * @param applied how many entries were applied to the base
      */
     record Stop(String group, long index, long timeMillis, long applied) {}
+
+    private static final long LARGE_FEED_BYTES = 2 << 20;
 
     final List<Stop> stops = new ArrayList<>();
     final Set<String> warnings = new LinkedHashSet<>();
@@ -111,6 +116,7 @@ final class CutBackup {
             });
             EntryId applied = replay.state().applied();
             stops.add(new Stop(group.group(), applied.index(), stamp[0], applied.index() - first));
+            noteLargeFeed(replay.state());
             noteUnbuiltIndices(Objects.requireNonNull(replay.state().schema()));
             // The restore advances from here, so no index of the discarded log is used again.
             EntryId last = new EntryId(Math.max(index, reader.archive.highestIndex(timeline, log)), applied.term());
@@ -127,6 +133,18 @@ final class CutBackup {
                     out -> replay.writeSnapshot(last, hold, out));
             listEffects(replay, group.group());
             return info;
+        }
+    }
+
+    /** From level 8, no node can be of a release that loads all events. */
+    private void noteLargeFeed(AppliedState<?> state) {
+        FeedRows feed = state.storedFeed();
+        if (feed != null
+                && state.members().featureLevel() < FeatureLevel.BOUNDED_REPLIES
+                && feed.view("", true, state.time().elapsedMillis()).bytes() > LARGE_FEED_BYTES) {
+            warnings.add("The backup has all events that the feed declares, which can be far more than a heap has kept."
+                    + " A node of 0.5.0 may fail to load them, unless it has murmuration.entities.storage = disk."
+                    + " Later releases load only what they would keep.");
         }
     }
 
