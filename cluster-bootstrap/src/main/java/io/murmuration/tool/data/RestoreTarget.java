@@ -60,6 +60,10 @@ record RestoreTarget(@Nullable Instant time, boolean isEnd) {
                 warnings.add("The backup lacks archived commands." + tail);
             }
         }
+        if (cut.time().isBefore(interval.from())) {
+            warnings.add("The backup can have commands from up to " + ArchiveTimes.format(interval.from())
+                    + ", because the archive has no earlier state.");
+        }
         if (time != null) {
             addIfClocksDiffer(cut, warnings);
         }

@@ -31,8 +31,13 @@ public final class Interval {
         return timeline;
     }
 
-    /** The earliest restorable time. It stays the same as the interval grows. */
+    /** The first time to print. An earlier cut can have commands from up to this time. */
     public Instant from() {
+        return Instant.ofEpochMilli(Math.min(links.get(firstBase()).endedMillis(), until().toEpochMilli()));
+    }
+
+    /** The earliest time that is accepted. It is {@link #from} and {@link #until} while there is one checkpoint. */
+    public Instant earliest() {
         return Instant.ofEpochMilli(links.get(firstBase()).beganMillis());
     }
 
@@ -42,11 +47,11 @@ public final class Interval {
     }
 
     public boolean covers(Instant time) {
-        return !time.isBefore(from()) && !time.isAfter(until());
+        return !time.isBefore(earliest()) && !time.isAfter(until());
     }
 
     boolean overlaps(Interval other) {
-        return !from().isAfter(other.until()) && !other.from().isAfter(until());
+        return !earliest().isAfter(other.until()) && !other.earliest().isAfter(until());
     }
 
     /** The newest base that was usable at a time, or else the oldest. */

@@ -75,7 +75,7 @@ public final class LogCursor {
      */
     public Instant timeBefore(Entry entry) {
         return entry.index() <= firstIndex
-                ? interval.from().minusMillis(1)
+                ? interval.earliest().minusMillis(1)
                 : Instant.ofEpochMilli(
                         Math.min(millisOf(entry) - 1, interval.until().toEpochMilli()));
     }

@@ -168,7 +168,7 @@ final class CutTest {
         Interval interval = Archive.read(directory, line -> {}).intervals().get(1);
         LogCursor cursor = interval.read(0, 0);
 
-        assertThat(cursor.timeBefore(cursor.next().get(0))).isBefore(interval.from());
+        assertThat(cursor.timeBefore(cursor.next().get(0))).isBefore(interval.earliest());
     }
 
     @Test

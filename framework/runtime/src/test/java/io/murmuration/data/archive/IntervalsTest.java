@@ -41,9 +41,9 @@ final class IntervalsTest {
         log.command(0, 6_500);
         log.withoutCheckpoint();
 
-        assertThat(spans(read())).containsExactly("1000..6000");
+        assertThat(spans(read())).containsExactly("1010..6000");
         assertThat(read().problems()).isEmpty();
-        assertRefused(999, "before the oldest restorable time, 1970-01-01T00:00:01Z");
+        assertRefused(999, "before the oldest restorable time, 1970-01-01T00:00:01.010Z");
         assertRefused(6_001, "after the newest restorable time, 1970-01-01T00:00:06Z");
     }
 
@@ -58,7 +58,7 @@ final class IntervalsTest {
         Path third = log.files.get(2).path();
         Files.delete(third);
 
-        assertThat(spans(read())).containsExactly("1000..2000", "4000..6000");
+        assertThat(spans(read())).containsExactly("1010..2000", "4010..6000");
         assertRefused(3_500, "is in a gap", third + " is missing");
     }
 
@@ -71,7 +71,7 @@ final class IntervalsTest {
         later.checkpoint(8_000);
         later.checkpoint(9_000);
 
-        assertThat(spans(read())).containsExactly("1000..6000");
+        assertThat(spans(read())).containsExactly("1010..6000");
         assertThat(read().problems()).singleElement().asString().contains("is missing");
     }
 
@@ -104,7 +104,7 @@ final class IntervalsTest {
                 DamagedFile.class, () -> Cut.at(archive.intervals().get(0), Instant.ofEpochMilli(2_700)));
 
         assertThat(archive.exclude(damaged)).isTrue();
-        assertThat(spans(archive)).containsExactly("1000..2000", "4000..6000");
+        assertThat(spans(archive)).containsExactly("1010..2000", "4010..6000");
         assertThat(archive.problems()).singleElement().asString().startsWith(third + " is corrupt");
     }
 
@@ -123,7 +123,7 @@ final class IntervalsTest {
             Files.delete(file.path());
         }
 
-        assertThat(spans(read())).containsExactly("4000..6000");
+        assertThat(spans(read())).containsExactly("4010..6000");
         assertThat(read().problems()).isEmpty();
     }
 

@@ -48,11 +48,12 @@ final class ReportedTimes {
         }
         Intervals all = new Intervals(archive, null);
         for (Interval interval : all.all()) {
+            follow(all.options(interval, interval.earliest()));
             follow(all.options(interval, interval.from()));
             follow(all.options(interval, interval.until()));
             follow(all.tailOf(interval));
             for (Instant outside :
-                    List.of(interval.from().minusMillis(1), interval.until().plusMillis(1))) {
+                    List.of(interval.earliest().minusMillis(1), interval.until().plusMillis(1))) {
                 try {
                     var unused = all.covering(outside);
                 } catch (NotRestorable refused) {
