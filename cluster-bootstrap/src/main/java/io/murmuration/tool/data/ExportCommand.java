@@ -1,5 +1,6 @@
 package io.murmuration.tool.data;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.tool.backup.BackupTaker;
 import io.murmuration.tool.cli.CommandException;
@@ -81,19 +82,30 @@ public final class ExportCommand extends BackupTaker {
         BackupReader reader = new BackupReader(source, application, output::progress);
         Path written = Staging.newFile(staging.directory().resolve("export"));
         Tally tally;
+        PartitionFilter filter;
         try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(written), 64 << 10)) {
             ExportWriter writer = new ExportWriter(application, file, partition);
             tally = new Tally(writer, output::progress);
-            reader.readInto(partition == null ? tally : new PartitionFilter(tally, rule, partition));
+            filter = partition == null
+                    ? null
+                    : new PartitionFilter(tally, rule, partition, application::decodeOrNull, application.kinds());
+            reader.readInto(filter == null ? tally : filter);
             writer.end();
         }
         application.requireNoRefusal();
         staging.publish(written, target);
-        output.line("Wrote %s: %s. Records: %s.", out, reader.layout().describe(), tally.text());
+        String records = tally.text();
+        ObjectNode counts = tally.json();
+        if (filter != null && filter.leftOut() > 0) {
+            progress("Warning: " + filter.warning());
+            records = "left out (" + filter.leftOut() + ")" + (counts.isEmpty() ? "" : ", " + records);
+            counts.put("leftOut", filter.leftOut());
+        }
+        output.line("Wrote %s: %s. Records: %s.", out, reader.layout().describe(), records);
         output.document(Output.object()
                 .put("file", out.toString())
                 .put("name", reader.layout().name())
                 .put("shards", reader.layout().shards())
-                .set("records", tally.json()));
+                .set("records", counts));
     }
 }
