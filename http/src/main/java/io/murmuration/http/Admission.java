@@ -43,7 +43,11 @@ final class Admission {
 
     /** Counts an exchange until it has finished, or throws a {@link Refusal}. */
     void admit(Exchange exchange) {
-        admit(exchange, exchange.waits() ? exchange.caller().tenant() : "");
+        admit(
+                exchange,
+                exchange.waits()
+                        ? exchange.caller().tenant().orElse(exchange.caller().name())
+                        : "");
     }
 
     private synchronized void admit(Exchange exchange, String tenant) {

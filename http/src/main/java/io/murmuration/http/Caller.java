@@ -1,6 +1,7 @@
 package io.murmuration.http;
 
 import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +20,10 @@ record Caller(Access access, HttpRequest credentials, String name) {
         return access.scope() != null;
     }
 
-    /** Whom a request counts toward while it has no partition: the one in this caller's name, or else that name. */
-    String tenant() {
+    /** The partition that this caller's name states and its scope allows, if there is one. */
+    Optional<String> tenant() {
         Scope scope = access.scope();
-        return scope == null ? name : scope.tenantOf(name);
+        return Optional.ofNullable(scope == null ? null : scope.tenantOf(name));
     }
 
     /** Throws if a command or query would leave this caller's partitions. */

@@ -95,7 +95,8 @@ final class FeedStream {
         this.exchange = new Exchange(
                 api.client(), caller, EventStream.options(request, api.settings()), CallTimeout.of(request, api), null);
         this.shard = chosen.size() == 1 ? chosen.get(0).number : ClientDetails.ALL_SHARDS;
-        this.payer = partitions.isDeclared() ? partition.orElseGet(caller::tenant) : null;
+        // If each unknown caller counted alone, a tenant with many users would evict the streams of a small one.
+        this.payer = partitions.isDeclared() ? partition.or(caller::tenant).orElseGet(partitions::unconfined) : null;
         asked.forEach(exchange::authorize);
         partition.map(Scope.OnePartition::new).ifPresent(exchange::authorize);
     }

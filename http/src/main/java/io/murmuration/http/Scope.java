@@ -76,18 +76,22 @@ record Scope(BiPredicate<String, String> rule, @Nullable StateMachine<?> machine
         }
     }
 
-    /** Recognizes acme in acme/ann and in ann@acme, so that a tenant gains no slots by having many users. */
+    /** Recognizes acme in acme/ann and in ann@acme, so that its users have slots of their own. Null otherwise. */
+    @Nullable
     String tenantOf(String caller) {
-        for (String part : List.of(partitions().ofKey(caller), caller.substring(caller.lastIndexOf('@') + 1))) {
+        for (String part : List.of(
+                partitions().ofKey(caller),
+                Partitions.at('/').ofKey(caller),
+                caller.substring(caller.lastIndexOf('@') + 1))) {
             try {
-                if (!part.equals(caller) && allows(caller, part)) {
+                if (!part.equals(caller) && partitions().ofKey(part).equals(part) && allows(caller, part)) {
                     return part;
                 }
             } catch (IllegalStateException unknownToRule) {
                 // It was only a guess.
             }
         }
-        return caller;
+        return null;
     }
 
     boolean allows(String caller, String partition) {

@@ -266,11 +266,20 @@ class ScopeTest {
     @ParameterizedTest
     @ValueSource(strings = {"/balance/events?wallet=OTHER/a", "/by-key/events?prefix=OTHER/", FEED})
     void theTenantWithMostStreamsPaysForAnothers(String flood) throws IOException {
+        assertFloodPays(flood, other + "/user");
+    }
+
+    @Test
+    void callersWhoseNamesStateNoTenantPayTogether() throws IOException {
+        assertFloodPays(FEED, "user");
+    }
+
+    private void assertFloodPays(String flood, String name) throws IOException {
         List<Wire> open = new ArrayList<>();
         try (HttpServer small = bind("waiters-max = 6")) {
             Wire.Reply reply;
             do {
-                names.put("user" + open.size(), other + "/user" + open.size());
+                names.put("user" + open.size(), name + open.size());
                 open.add(new Wire(small.port())
                         .send("GET", text(flood), "", "Authorization: Bearer user" + open.size()));
                 reply = open.get(open.size() - 1).receive();
