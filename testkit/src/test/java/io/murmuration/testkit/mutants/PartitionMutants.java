@@ -22,7 +22,10 @@ final class PartitionMutants {
     private static List<Mutant> ofEffects() {
         return List.of(
                 Mutant.of("backlog without a reserve", SOURCE, "one tenant's outage refuses the commands of all")
-                        .patch("core/apply/leader/BacklogCheck.java", " || shares.admits(partition)", "")
+                        .patch(
+                                "core/apply/leader/BacklogCheck.java",
+                                " || (ofTotal && shares.admitsEffectsOf(change))",
+                                "")
                         .caughtByUnitTest(SHARES + "thePartitionsThatFillTheBacklogAreRefusedAlone"),
                 Mutant.of("delivered effect stays on its partition's count", SOURCE, "a quiet tenant is refused")
                         .patch("core/apply/rows/RowEffects.java", "charge(first, effect, -1);", "")

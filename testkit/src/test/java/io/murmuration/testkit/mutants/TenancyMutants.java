@@ -8,7 +8,7 @@ final class TenancyMutants {
     private static final String ACCOUNTS = "core/apply/leader/KeyAccounts.java";
     private static final String SHARES_KEYS = "!state.rules().sharesKeys()";
     private static final String BACKLOG = "core/apply/leader/BacklogCheck.java";
-    private static final String ADMITS = "why == null || shares.admits(partition)";
+    private static final String ADMITS = "why == null || (ofTotal && shares.admitsEffectsOf(change))";
     private static final String WAITERS = "core/wait/WaiterTable.java";
     private static final String EVICTS = "partition != null && port.evictFor(limit, partition, amount)";
 

@@ -174,6 +174,11 @@ final class MachineMemory implements HeapQuota {
     }
 
     @Override
+    public long free() {
+        return pool.limit() - pool.held();
+    }
+
+    @Override
     public long share() {
         return pool.share();
     }

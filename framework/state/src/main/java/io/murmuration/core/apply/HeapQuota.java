@@ -42,6 +42,11 @@ public interface HeapQuota {
         return true;
     }
 
+    /** What is left of the node's limit. It is negative beyond that. */
+    default long free() {
+        return Long.MAX_VALUE;
+    }
+
     /** The node's limit, divided equally among its replicas. */
     default long share() {
         return Long.MAX_VALUE;

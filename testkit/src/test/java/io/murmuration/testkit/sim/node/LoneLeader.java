@@ -18,6 +18,7 @@ import io.murmuration.core.apply.leader.DryRunCopy;
 import io.murmuration.core.apply.leader.LeaderPort;
 import io.murmuration.core.apply.leader.LeaderTasks;
 import io.murmuration.core.apply.leader.ManagedView;
+import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Encoded;
@@ -70,6 +71,9 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
     /** Returns why an effect's attempt fails, or null. */
     Function<Object, Throwable> handler = effect -> null;
 
+    /** Returns the command with which an attempt succeeds, or null. */
+    Function<Object, Command<?>> results = effect -> null;
+
     /** The effects whose attempts never end. */
     Predicate<Object> hangs = effect -> false;
 
@@ -78,6 +82,9 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
 
     /** What the next start holds. */
     Set<HeldWork> held = Set.of();
+
+    /** Which effects the next start takes for sent commands. */
+    SentCommands sent = SentCommands.relayed(SentCommands.BYTES_MAX);
 
     Machine<?> machine;
     LeaderTasks tasks;
@@ -132,7 +139,7 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
         attempts.clear();
         machine = Machine.restored(new Blueprint<>("test", SELF, folds, codec, MachineSettings.DEFAULT), image);
         tasks = new LeaderTasks(
-                machine, new DeliveryLimits(1_000 * MILLI, 10 * MILLI, 1_000 * MILLI, 8).holding(held), this);
+                machine, new DeliveryLimits(1_000 * MILLI, 10 * MILLI, 1_000 * MILLI, 8, sent).holding(held), this);
         tasks.leads(term);
         commit(new Payload.NoOp());
         pass(1);
@@ -234,7 +241,8 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
         Throwable failure = handler.apply(effect);
         if (failure == null) {
             delivered.add(effect);
-            tasks.delivered(attempt.id(), null);
+            Command<?> command = results.apply(effect);
+            tasks.delivered(attempt.id(), command == null ? null : codec.encode(command));
         } else {
             tasks.notDelivered(attempt.id(), "it is down", failure, millis * MILLI);
         }

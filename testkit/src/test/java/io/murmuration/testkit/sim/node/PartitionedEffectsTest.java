@@ -2,7 +2,9 @@ package io.murmuration.testkit.sim.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.apply.HeapData;
 import io.murmuration.core.apply.HeapQuota;
+import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Action;
@@ -10,8 +12,11 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.EntityBuilder;
+import io.murmuration.machine.internal.Request;
+import io.murmuration.testkit.sim.model.SimCodec;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +39,15 @@ final class PartitionedEffectsTest {
 
     record Broadcast(String tenant) implements Change, Command<Void> {}
 
-    record Mail(String tenant, String text) {}
+    record Charge(String tenant) implements Change, Command<Void>, SimCodec.Heavy {}
+
+    record ChargeLater(String tenant) implements Change, Command<Void> {}
+
+    record Debit(String tenant) implements Change, Command<Void> {}
+
+    record Pay(String tenant, String payee, String key) implements Change, Command<Void> {}
+
+    record Mail(String tenant, String text) implements SimCodec.Heavy {}
 
     private LoneLeader leader;
 
@@ -42,6 +55,20 @@ final class PartitionedEffectsTest {
         return Entities.startingFrom(0, Change.class, change -> change.tenant() + "/a")
                 .partitionedAt('/')
                 .emitting(Mail.class)
+                .emitting(Send.class)
+                .on(
+                        Pay.class,
+                        (sum, pay, meta) -> Applied.of(sum).emit(pay.key(), new Send(pay.payee(), pay.key(), "")))
+                .calling(Debit.class)
+                .on(Debit.class, (sum, debit, meta) -> Applied.rejected(sum, "No funds."))
+                .on(
+                        ChargeLater.class,
+                        (sum, later, meta) ->
+                                Applied.of(sum).schedule("t" + meta.index(), Duration.ZERO, new Charge(later.tenant())))
+                .onRows(
+                        Charge.class,
+                        (sum, rows, charge, meta) -> Applied.of(
+                                rows.call(new Debit(charge.tenant() + "/main")).accepted() ? 1 : 2))
                 .on(
                         Send.class,
                         (sum, send, meta) -> Applied.of(sum).emit(send.key(), new Mail(send.tenant(), send.text())))
@@ -211,6 +238,23 @@ final class PartitionedEffectsTest {
     }
 
     @Test
+    void largeAttemptsThatHangLeaveMemoryForOtherPartitions() {
+        start(scoped());
+        leader.tasks.limitData(new HeapQuota() {
+            @Override
+            public long share() {
+                return 16 * 20_000;
+            }
+        });
+        leader.hangs = PartitionedEffectsTest::isLoud;
+        leader.codec.weigh(4_000);
+        IntStream.range(0, 20).forEach(n -> sends("loud", "k" + n, ""));
+        IntStream.range(0, 3).forEach(n -> sends("quiet", "k" + n, ""));
+        leader.pass(20);
+        assertThat(leader.delivered).hasSize(3);
+    }
+
+    @Test
     void handlersThatBlockLeaveSlotsForOtherPartitions() {
         start(scoped());
         leader.hangs = PartitionedEffectsTest::isLoud;
@@ -274,5 +318,97 @@ final class PartitionedEffectsTest {
         leader.ask(null, new FailLater("quiet", ""));
         leader.pass(20);
         assertThat(leader.view().blocked().setAside()).isEqualTo(before.setAside() + 1);
+    }
+
+    @Test
+    void theLargestBacklogIsRefusedBeforeTheMemoryIsFull() {
+        leader = new LoneLeader(shared().scopingEffectKeys().build(), FeatureLevel.LATEST, false);
+        leader.handler = mail -> isLoud(mail) ? down : null;
+        leader.tasks.limitData(new HeapQuota() {
+            @Override
+            public long free() {
+                return (8 << 20) - HeapData.of(leader.tasks.latest());
+            }
+
+            @Override
+            public String growTo(long bytes) {
+                return free() < 0 ? "It is full." : null;
+            }
+        });
+        leader.winNextTerm();
+        leader.codec.weigh(16 << 10);
+        assertThat(IntStream.range(0, 400)
+                        .filter(n -> sends("loud", "k" + n, ""))
+                        .count())
+                .isBetween(64L, 130L);
+        IntStream.range(0, 100).forEach(n -> sends("loud" + n % 4, "k" + n, ""));
+        assertQuietIsServed(3);
+        assertThat(leader.view().waits().backlogFull()).contains("free memory");
+
+        leader.ask(null, new Later("loud", "later", ""));
+        leader.ask(null, new Later("quiet", "later", ""));
+        leader.pass(20);
+        assertThat(leader.view().blocked().parked()).isOne();
+        leader.handler = mail -> null;
+        leader.pass(2_500);
+        assertThat(leader.view().blocked().parked()).isZero();
+        assertThat(leader.view().effects()).isZero();
+    }
+
+    @Test
+    void workThatIsNeverDroppedLeavesRoomForOthers() {
+        leader = new LoneLeader(scoped().rejectingOnException().build(), FeatureLevel.LATEST, false);
+        leader.tasks.limitData(new HeapQuota() {
+            @Override
+            public long share() {
+                return 800_000;
+            }
+        });
+        leader.winNextTerm();
+        leader.codec.weigh(5_000);
+        IntStream.range(0, 30).forEach(n -> leader.ask(null, new ChargeLater("loud")));
+        leader.pass(20);
+        assertThat(leader.view().blocked().setAside()).isEqualTo(30);
+
+        leader.ask(null, new FailLater("quiet", ""));
+        leader.pass(20);
+        assertThat(leader.view().blocked().setAside()).isEqualTo(31);
+
+        leader.results = mail -> new Charge(((Mail) mail).tenant());
+        sends("still", "k", "");
+        leader.pass(20);
+        assertThat(leader.view().blocked().setAside()).isEqualTo(32);
+    }
+
+    @Test
+    void answersCountTowardThePartitionThatHasAsked() {
+        start(scoped().onAnswer(Debit.class, (sum, rows, debit, answer, meta) -> Applied.of(sum)));
+        leader.handler = effect -> effect instanceof Mail ? null : down;
+        long answered = IntStream.range(0, 2 * LIMIT)
+                .mapToObj(n -> new Request<>(new UUID(0, n), "", "loud/a", "k" + n, new Debit("quiet")))
+                .filter(request -> !(leader.ask(null, request) instanceof Payload.Aborted))
+                .count();
+        assertThat(answered).isEqualTo(LIMIT);
+        assertQuietIsServed(3);
+        assertThat(sends("loud", "x", "")).isFalse();
+    }
+
+    @Test
+    void aSmallSenderCannotFillAnotherPartitionWithoutBound() {
+        start(scoped());
+        leader.sent = SentCommands.of(scoped().build(), Mail.class::isInstance, SentCommands.BYTES_MAX);
+        leader.restart(scoped().build());
+        leader.results = effect -> effect instanceof Send send ? send : null;
+        leader.handler = effect -> effect instanceof Mail && isLoud(effect) ? down : null;
+        for (int n = 0; n < 4 * LIMIT; n++) {
+            leader.ask(null, new Pay("payer", "loud", "k" + n));
+            leader.pass(1);
+        }
+        assertThat(leader.view().effects()).isBetween(2 * LIMIT, 3 * LIMIT);
+        assertThat(sends("quiet", "k", "")).isTrue();
+
+        leader.handler = effect -> null;
+        leader.pass(5_000);
+        assertThat(leader.view().effects()).isZero();
     }
 }

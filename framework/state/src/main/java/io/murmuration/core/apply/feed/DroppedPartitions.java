@@ -47,7 +47,7 @@ public final class DroppedPartitions {
     }
 
     private static long sizeOf(String partition) {
-        return 32 + 3L * partition.length();
+        return 32L + partition.chars().map(each -> each < 128 ? 1 : 3).sum();
     }
 
     /** The rows of the answer to a trimmed offset: one that names the partitions, or none if they are not known. */

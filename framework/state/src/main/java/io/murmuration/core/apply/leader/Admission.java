@@ -84,7 +84,7 @@ final class Admission {
         this.disk = disk;
         ResultPartitions partitions = new ResultPartitions(blueprint.machine(), sent, blueprint.codec());
         ReplyCheck replies = new ReplyCheck(state, sent);
-        this.shares = new PartitionShares(state);
+        this.shares = new PartitionShares(state, growth::room);
         BacklogCheck backlog = new BacklogCheck(state, sent, unavailable, shares);
         TimerOwners owners = new TimerOwners(blueprint.machine());
         this.beforeFold = List.of(
@@ -233,7 +233,9 @@ final class Admission {
                     .awaiting(noRoom.awaited());
         }
         if (thrown != null && HandledRejections.isCauseOf(thrown)) {
-            String full = mayKeep(next) ? "" : "Too much work is set aside to add this, so retry or discard that. ";
+            String full = next.timer() != null || shares.maySetAside(next, growth)
+                    ? ""
+                    : "Too much work is set aside to add this, so retry or discard that. ";
             return new Refusal(
                     FailureCause.REJECTION_HANDLED,
                     full + Printable.of(String.valueOf(thrown.getMessage()), REASON_CHARS_MAX),
@@ -283,16 +285,16 @@ final class Admission {
 
     /** Whether the entry is a command from another shard that should become a timer, so that it can be set aside. */
     boolean keepsAsTimer(PreparedEntry next, Refusal refusal) {
-        return refusal.cause() == FailureCause.REJECTION_HANDLED && isProposed(next) && mayKeep(next);
+        return refusal.cause() == FailureCause.REJECTION_HANDLED && isProposed(next) && keeps(next);
     }
 
     /** A timer is stored already, so setting it aside adds no item. */
-    private boolean mayKeep(PreparedEntry next) {
-        return next.timer() != null || growth.maySetAside(state);
+    private boolean keeps(PreparedEntry next) {
+        return next.timer() != null || shares.setsAside(next, growth);
     }
 
     RefusalOutcome outcomeOf(PreparedEntry next, Refusal refusal) {
-        if (refusal.cause() == FailureCause.REJECTION_HANDLED && (isProposed(next) || !mayKeep(next))) {
+        if (refusal.cause() == FailureCause.REJECTION_HANDLED && (isProposed(next) || !keeps(next))) {
             return RefusalOutcome.RETRIED;
         }
         RefusalOutcome outcome = refusal.cause().outcomeFor(Origin.of(next, sent, blueprint.codec()), state.rules());

@@ -27,32 +27,40 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class BacklogCheck {
     private final AppliedState<?> state;
-    private final MachineOptions.Backlog limit;
+    private final MachineOptions.Backlog declared;
     private final PartitionShares shares;
     private final Predicate<Encoded> isSent;
     private final Supplier<Set<String>> unavailable;
+
+    /** As of the current check. */
+    private MachineOptions.Backlog limit;
 
     /** {@code unavailable} returns the receivers of relayed effects that cannot be reached. */
     BacklogCheck(AppliedState<?> state, SentCommands sent, Supplier<Set<String>> unavailable, PartitionShares shares) {
         this.shares = shares;
         this.unavailable = unavailable;
         this.state = state;
-        this.limit = state.blueprint().machine().options().backlog();
+        this.declared = state.blueprint().machine().options().backlog();
+        this.limit = declared;
         this.isSent = effect -> sent.includes(effect, state.blueprint().codec());
     }
 
     @Nullable
     Refusal check(PreparedEntry next, Change change) {
+        if (change.actions().isEmpty() && !(change.fold().command() instanceof Relayed<?>)) {
+            return null;
+        }
+        limit = shares.limit();
         if (next.timer() != null && state.rules().holdsTimers()) {
             String queue = queueFor(next.timer(), change.actions());
             return queue == null ? null : new Refusal(FailureCause.BACKLOG_FULL, "", "", null, queue);
         }
-        String why =
-                next.effect() == null ? whyFullForCommand(change) : whyFullForResult(next.effect(), change.actions());
-        String partition = why == null || !keysHaveRoom(change.actions()) ? null : shares.of(change);
-        if (why == null || shares.admits(partition)) {
+        String why = next.effect() == null ? whyFullForCommand(change) : whyFullForResult(next.effect(), change);
+        boolean ofTotal = why != null && keysHaveRoom(change.actions());
+        if (why == null || (ofTotal && shares.admitsEffectsOf(change))) {
             return null;
         }
+        String partition = ofTotal ? shares.of(change) : null;
         if (partition != null && next.effect() == null && !(change.fold().command() instanceof Relayed<?>)) {
             why = whyFullFor(partition);
         }
@@ -81,14 +89,15 @@ final class BacklogCheck {
 
     private @Nullable String whyFullForCommand(Change change) {
         if (!(change.fold().command() instanceof Relayed<?> relayed)) {
-            String why = change.actions().isEmpty() ? null : whyFull(change.actions(), this::whyFullForCaller);
+            String why = whyFull(change.actions(), this::whyFullForCaller);
             return why != null && passesUnavailableReceivers(change.actions()) ? null : why;
         }
         // A node that is rolled back to 0.2.0 could not decode it, and does not decode an aborted command.
         if (relayed.senderFill() > 0 && !state.rules().logsSenderFill()) {
             return "the backlog of its sender is full.";
         }
-        return whyFull(change.actions(), queue -> effects().whyFullForRelayed(queue, limit, relayed.senderFill()));
+        return whyFull(
+                change.actions(), queue -> effects().whyFullForRelayed(queue, limit, declared, relayed.senderFill()));
     }
 
     /** While a receiver is unavailable, its effects fill the backlog. All others then get half of the limits more. */
@@ -111,10 +120,17 @@ final class BacklogCheck {
     /**
      * A handler's result may emit into a full backlog, because refusing it would keep its own effect there. A command
      * that this group has sent to itself meets only the hard ceiling, and only if its fold sends more than the one
-     * command that it removes. Otherwise no delivery could lower the backlog.
+     * command that it removes. Otherwise no delivery could lower the backlog. One that adds to a larger partition waits
+     * like a command from another shard, or else small senders would fill that partition without a bound.
      */
-    private @Nullable String whyFullForResult(ManagedState.Effect effect, List<Prepared> actions) {
-        String why = whyFull(actions, queue -> effects().whyFullForRelayed(queue, limit, Long.MAX_VALUE));
+    private @Nullable String whyFullForResult(ManagedState.Effect effect, Change change) {
+        List<Prepared> actions = change.actions();
+        boolean twiceFull =
+                effects().count() / 2 >= limit.effects() || effects().bytes() / 2 >= limit.bytes();
+        if (twiceFull && shares.apply() && isSent.test(effect.value()) && shares.addsToLarger(effect, change)) {
+            return "the backlog is full, and its receiver's partition holds more of it than its sender's.";
+        }
+        String why = whyFull(actions, queue -> effects().whyFullForRelayed(queue, declared, declared, Long.MAX_VALUE));
         return why != null && countSent(actions) > 1 && isSent.test(effect.value()) ? why : null;
     }
 

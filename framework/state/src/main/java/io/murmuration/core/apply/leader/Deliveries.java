@@ -16,7 +16,6 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.time.Deadline;
-import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.spi.Relayed;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,7 +43,9 @@ final class Deliveries {
     /** One attempt in this many does not say how full the backlog is, which a receiver below level 4 refuses. */
     private static final int PLAIN_ATTEMPT_EVERY = 4;
 
-    /** Begins the name of the handler slots and of the window's part for partitions that use little of them. */
+    /**
+     * Begins the name of the handler slots, the account and the window's part for partitions that use little of them.
+     */
     private static final String FEW = "few ";
 
     /** How many effects the report of a hold names. */
@@ -56,7 +57,6 @@ final class Deliveries {
     private final DeliveryWindow window;
     private final DeliveryBytes inFlight = new DeliveryBytes();
     private final DeliveryLimits limits;
-    private final MachineOptions.Backlog backlogLimit;
     private final LeaderPort port;
     /** Receives the entries that complete an effect without an attempt. */
     private final Consumer<Payload> completions;
@@ -92,6 +92,9 @@ final class Deliveries {
     private final Map<String, Integer> headsBy = new HashMap<>();
 
     private final Map<String, Integer> runningBy = new HashMap<>();
+
+    /** Likewise of those that hold bytes. */
+    private final Map<String, Integer> holdingBy = new HashMap<>();
 
     /** The partitions that have heads, and further keys outside the window. */
     private final Set<String> leftOut = new HashSet<>();
@@ -164,6 +167,9 @@ final class Deliveries {
 
         void hold(int held) {
             inFlight.add(account, (long) held - heldBytes);
+            if ((held == 0) != (heldBytes == 0)) {
+                count(holdingBy, this, held == 0 ? -1 : 1);
+            }
             heldBytes = held;
         }
 
@@ -194,13 +200,12 @@ final class Deliveries {
         this.completions = completions;
         this.state = state;
         this.owners = new EffectOwners(state);
-        this.shares = new PartitionShares(state);
+        this.shares = new PartitionShares(state, inFlight::room);
         this.window = new DeliveryWindow(state);
         boolean relays = blueprint.machine().commands().stream().anyMatch(Relayed.class::isAssignableFrom);
         this.codec = relays ? blueprint.codec() : null;
         this.receivers = new Receivers<>(limits, Head::fits);
         this.limits = limits;
-        this.backlogLimit = blueprint.machine().options().backlog();
         this.port = port;
     }
 
@@ -279,6 +284,7 @@ final class Deliveries {
         headsBy.clear();
         leftOut.clear();
         runningBy.clear();
+        holdingBy.clear();
         if (backlog() instanceof RowEffects rows) {
             rows.forgetUse();
         }
@@ -453,6 +459,7 @@ final class Deliveries {
             // A line may wait only for a partition that has its share, which must not delay those that have just
             // joined.
             withoutMemory.values().forEach(waiting -> resume(waiting, now));
+            withoutMemory.values().forEach(waiting -> startThoseOfPartitionsWithoutBytes(waiting, now));
             withoutMemory.values().removeIf(PartitionTurns::isEmpty);
             withoutSlot.values().forEach(waiting -> resume(waiting, now));
             withoutSlot.values().forEach(waiting -> startThoseOfIdlePartitions(waiting, now));
@@ -564,6 +571,20 @@ final class Deliveries {
         }
     }
 
+    /** Likewise, they may hold all bytes of an account, so partitions that hold none have their own. */
+    private void startThoseOfPartitionsWithoutBytes(PartitionTurns<Head> waiting, long now) {
+        while (hasRoom()) {
+            Head head = waiting.next(each -> !holdingBy.containsKey(each.partition)
+                    && (each.attempts == 0 ? mayStart(each) : mayRetry(each))
+                    && inFlight.admits(FEW + each.account, each.bytes));
+            if (head == null || !(port.reserveHandler(head.type) || port.reserveHandler(FEW + head.type))) {
+                return;
+            }
+            head.account = FEW + head.account;
+            start(waiting.take(head), now);
+        }
+    }
+
     long wakeAt() {
         Head oldest = oldestRunning();
         return Deadline.earlier(
@@ -615,7 +636,7 @@ final class Deliveries {
         head.deadline = Deadline.after(now, limits.timeoutNanos());
         long fill = head.receiver == null || head.attempts % PLAIN_ATTEMPT_EVERY == 1
                 ? 0
-                : backlog().fill(head.queue, backlogLimit);
+                : backlog().fill(head.queue, shares.limit());
         head.fill = fill > EffectBacklog.FULL ? fill : 0;
         running.put(head.attempt, head);
         port.deliver(head.attempt());

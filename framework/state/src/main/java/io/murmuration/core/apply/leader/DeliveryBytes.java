@@ -29,6 +29,10 @@ final class DeliveryBytes {
         room = quota;
     }
 
+    HeapQuota room() {
+        return room;
+    }
+
     boolean admits(String account, int bytes) {
         Long own = total == 0 ? null : byAccount.get(account);
         return own == null || own + bytes <= room.share() / PARTS - total;

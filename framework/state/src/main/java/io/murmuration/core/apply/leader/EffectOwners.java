@@ -2,6 +2,7 @@ package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.rows.RowEffects;
+import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.Partitions;
@@ -95,7 +96,9 @@ final class EffectOwners {
     private List<String> otherSpellings(ManagedState.Effect effect, String prefix) {
         List<String> keys = new ArrayList<>(List.of(toggled(effect.key(), prefix)));
         String plain = effect.key().startsWith(prefix) ? keys.get(0) : effect.key();
-        String sender = plain.startsWith(Response.KEY_PREFIX) ? senderOf(effect) : null;
+        String sender = plain.startsWith(Response.KEY_PREFIX)
+                ? senderOf(effect, state.blueprint().codec())
+                : null;
         if (sender != null) {
             String other = Response.KEY_PREFIX
                     + toggled(plain.substring(Response.KEY_PREFIX.length()), rule.effectPrefix(sender));
@@ -108,10 +111,9 @@ final class EffectOwners {
         return key.startsWith(prefix) ? key.substring(prefix.length()) : prefix + key;
     }
 
-    private @Nullable String senderOf(ManagedState.Effect effect) {
+    static @Nullable String senderOf(ManagedState.Effect effect, Codec codec) {
         try {
-            RequestOrAnswer<?> carrier =
-                    RequestOrAnswer.in(state.blueprint().codec().decode(effect.value()));
+            RequestOrAnswer<?> carrier = RequestOrAnswer.in(codec.decode(effect.value()));
             return carrier == null ? null : carrier.sender();
         } catch (Throwable undecodable) {
             ApplicationErrors.rethrowIfFatal(undecodable);

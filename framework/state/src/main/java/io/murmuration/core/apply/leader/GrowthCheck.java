@@ -47,6 +47,10 @@ public final class GrowthCheck {
         this.room = room;
     }
 
+    HeapQuota room() {
+        return room;
+    }
+
     /** Whether dry runs should start from the applied state again, to share its objects. */
     boolean needsFreshCopy(AppliedState<?> applied) {
         return duplicatedBytes > Math.max(DUPLICATED_BYTES_MIN, HeapData.of(applied) / 8) && room.isScarce();
@@ -129,10 +133,16 @@ public final class GrowthCheck {
                 && HeapData.ofItems(timers.setAsideCount(), timers.setAsideBytes()) <= bytesMax;
     }
 
-    /** What is left of another half of that room, which is for the partitions that have not filled it. */
-    long setAsideReserve(AppliedState<?> state) {
+    /**
+     * What is left of another half of that room, which is for the partitions that have not filled it. Work that is
+     * never dropped can exceed any room, so a quarter of what they have not {@code taken} always remains. It is no
+     * more, because each leader counts that from zero.
+     */
+    long setAsideReserve(AppliedState<?> state, long taken) {
         Timers timers = state.managed().timers;
-        return setAsideBytesMax(state) * 3 / 2 - HeapData.ofItems(timers.setAsideCount(), timers.setAsideBytes());
+        long reserve = setAsideBytesMax(state) / 2;
+        return Math.max(
+                3 * reserve - HeapData.ofItems(timers.setAsideCount(), timers.setAsideBytes()), (reserve - taken) / 4);
     }
 
     private long setAsideBytesMax(AppliedState<?> state) {

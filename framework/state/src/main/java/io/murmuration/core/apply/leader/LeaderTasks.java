@@ -49,6 +49,7 @@ public final class LeaderTasks {
     private final Set<HeldWork> setting;
     private final WithheldEntities withheld = new WithheldEntities();
     private final DryRuns dryRuns;
+    private final PartitionShares shares;
     private final Deliveries deliveries;
     private final ManagedObserver observer;
     private final @Nullable SchemaReports reports;
@@ -86,6 +87,7 @@ public final class LeaderTasks {
         this.state = machine.appliedState();
         this.options = machine.blueprint().machine().options();
         this.retention = new KeyRetention(machine.blueprint(), state, port);
+        this.shares = new PartitionShares(state, () -> room);
         this.pressure = new KeyPressure(state, options);
         this.port = port;
         this.setting = limits.held();
@@ -102,7 +104,7 @@ public final class LeaderTasks {
                 port,
                 (completed, refusal) -> deliveries.resultRefused(completed, refusal, steppedAt));
         this.reports = state.schema() == null ? null : new SchemaReports(state, state.schema(), port);
-        this.observer = new ManagedObserver(state, options, limits);
+        this.observer = new ManagedObserver(state, options, shares, limits);
     }
 
     /** {@return whether {@link #step} has anything to do; cheap, and false for a state machine that uses no task} */
@@ -295,7 +297,7 @@ public final class LeaderTasks {
                 && state.applied().term() == term
                 && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE) {
             ticks = new TickSchedule(state);
-            resumes = new ResumeSchedule(state, options.backlog());
+            resumes = new ResumeSchedule(state, shares);
             planner = reports == null
                     ? null
                     : new SchemaPlanner(state, Objects.requireNonNull(state.schema()), reports, room, port);

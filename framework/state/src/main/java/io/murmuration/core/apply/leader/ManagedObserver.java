@@ -24,6 +24,7 @@ final class ManagedObserver {
 
     private final AppliedState<?> state;
     private final MachineOptions options;
+    private final PartitionShares shares;
     private final Set<HeldWork> setting;
     /** One attempt may take the whole timeout and still succeed. */
     private final long stuckAfterMillis;
@@ -46,9 +47,10 @@ final class ManagedObserver {
     private UnreadableValues unreadable = new UnreadableValues(0);
     private UnreadableValues.Counts counted = UnreadableValues.Counts.NONE;
 
-    ManagedObserver(AppliedState<?> state, MachineOptions options, DeliveryLimits limits) {
+    ManagedObserver(AppliedState<?> state, MachineOptions options, PartitionShares shares, DeliveryLimits limits) {
         this.state = state;
         this.options = options;
+        this.shares = shares;
         this.setting = limits.held();
         this.stuckAfterMillis = 2 * (limits.timeoutNanos() / 1_000_000);
     }
@@ -147,7 +149,7 @@ final class ManagedObserver {
                         termMillis,
                         unmoved < stuckAfterMillis ? 0 : unmoved,
                         copying ? Math.max(0, millis - copyingSince) : -1,
-                        tables.effects.whyAnyFull(options.backlog())),
+                        whyBacklogFull()),
                 new ManagedView.Blocked(
                         tables.timers.parkedCount(),
                         tables.timers.setAsideCount(),
@@ -185,5 +187,14 @@ final class ManagedObserver {
                 KeyPressure.hasLowered(options, keys),
                 droppedBeforeMillis >= elapsed - keys.retention().millis(),
                 reached && largest != null ? largest.name() : "");
+    }
+
+    private @Nullable String whyBacklogFull() {
+        MachineOptions.Backlog limit = shares.limit();
+        String why = state.managed().effects.whyAnyFull(limit);
+        return why == null || limit.equals(options.backlog())
+                ? why
+                : why + " The node's free memory lowers the backlog's limit to " + limit.bytes()
+                        + " bytes, so a higher one needs a larger heap or entities on disk.";
     }
 }

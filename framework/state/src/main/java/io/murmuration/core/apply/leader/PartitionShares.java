@@ -3,19 +3,27 @@ package io.murmuration.core.apply.leader;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Change;
 import io.murmuration.core.apply.HeapData;
+import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.rows.RowEffects;
 import io.murmuration.core.apply.tables.EffectBacklog.QueueSize;
 import io.murmuration.core.apply.tables.PartitionUse;
+import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.Action;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.Partitions;
+import io.murmuration.machine.internal.RequestOrAnswer;
+import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
 import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,14 +35,42 @@ final class PartitionShares {
     /** A partition may set work aside in the reserve while it holds less than this part of what is left. */
     private static final int PARTS = 8;
 
+    /** However little memory is free, the backlog may have this size. */
+    private static final long BACKLOG_BYTES_MIN = 256 << 10;
+
     private final AppliedState<?> state;
     private final Partitions rule;
-    private final MachineOptions.Backlog limit;
+    private final Supplier<HeapQuota> room;
+    private final BiFunction<byte[], ManagedState.Effect, String> payers;
 
-    PartitionShares(AppliedState<?> state) {
+    PartitionShares(AppliedState<?> state, Supplier<HeapQuota> room) {
         this.state = state;
         this.rule = Partitions.of(state.blueprint().machine());
-        this.limit = state.blueprint().machine().options().backlog();
+        this.room = room;
+        this.payers = payers(rule, state.blueprint().codec());
+    }
+
+    /** Finds the partition that a stored effect counts toward, as {@link #admitsEffectsOf} does for a new one. */
+    private static BiFunction<byte[], ManagedState.Effect, String> payers(Partitions rule, Codec codec) {
+        return (owner, effect) -> {
+            String asker = effect.value().manifest().contains(Response.class.getName())
+                    ? EffectOwners.senderOf(effect, codec)
+                    : null;
+            return asker == null ? RowEffects.partitionOf(owner, rule) : rule.ofKey(asker);
+        };
+    }
+
+    /**
+     * The limits of the backlog. In the heap, the effects of partitions take no more than the node has left, so the
+     * largest is refused before all others lack memory. Their bytes count twice, and rounding keeps the limit steady.
+     */
+    MachineOptions.Backlog limit() {
+        MachineOptions.Backlog declared = state.blueprint().machine().options().backlog();
+        if (!apply() || !HeapData.holdsItems(state)) {
+            return declared;
+        }
+        long fitting = Long.highestOneBit(Math.max(BACKLOG_BYTES_MIN, room.get().free() / 2));
+        return fitting < declared.bytes() ? new MachineOptions.Backlog(declared.effects(), fitting) : declared;
     }
 
     /** Only an effect that is stored as a row knows its entity. */
@@ -48,8 +84,9 @@ final class PartitionShares {
 
     /** Counts a part of the backlog ahead of need, for the dry runs to inherit. */
     void prepare() {
+        MachineOptions.Backlog limit = limit();
         if (apply() && (effects().count() > limit.effects() / 2 || effects().bytes() > limit.bytes() / 2)) {
-            effects().useBy(rule);
+            effects().useBy(payers);
         }
     }
 
@@ -87,7 +124,7 @@ final class PartitionShares {
     }
 
     QueueSize useOf(String partition) {
-        return effects().useBy(rule).of(partition);
+        return effects().useBy(payers).of(partition);
     }
 
     /**
@@ -99,31 +136,80 @@ final class PartitionShares {
         if (partition == null) {
             return false;
         }
-        PartitionUse use = effects().useBy(rule);
+        MachineOptions.Backlog limit = limit();
+        PartitionUse use = effects().useBy(payers);
         QueueSize own = use.of(partition);
         QueueSize levelled = use.totalUpTo(own.count() + 1, own.bytes() + 1);
         return levelled.count() <= limit.effects() - limit.effects() / 2 && levelled.bytes() <= limit.bytes() / 2;
     }
 
-    /** Whether an entry's command may be set aside. It is counted if that takes the reserve. */
-    boolean setsAside(PreparedEntry next, GrowthCheck growth) {
-        PartitionUse setAside = state.managed().setAsideInReserve;
-        if (growth.maySetAside(state)) {
-            setAside.clear();
-            return true;
-        }
-        Encoded command = next.timer() == null ? next.command() : next.timer().command();
-        if (command == null) {
+    /**
+     * Whether the partitions that pay for a change's effects may all emit into a full backlog. An answer counts toward
+     * the partition that has asked, because only its fold can hold the answer up.
+     */
+    boolean admitsEffectsOf(Change change) {
+        return apply() && payersOf(change).allMatch(this::admits);
+    }
+
+    private Stream<@Nullable String> payersOf(Change change) {
+        String own = of(change);
+        return change.actions().stream()
+                .filter(each -> each.action() instanceof Action.Emit)
+                .map(each -> RequestOrAnswer.in(((Action.Emit) each.action()).effect()) instanceof Response<?, ?> answer
+                        ? rule.ofKey(answer.sender())
+                        : own)
+                .distinct();
+    }
+
+    /**
+     * Whether a command that is sent within the group adds to a partition that holds more than its sender's. The
+     * fullest partition can always deliver, so no cycle of partitions waits for ever if only such commands are held.
+     */
+    boolean addsToLarger(ManagedState.Effect sent, Change change) {
+        String receiver = of(change);
+        if (receiver == null || payersOf(change).noneMatch(receiver::equals)) {
             return false;
         }
-        String partition = next.timer() == null ? of(command) : of(next.timer());
+        String sender = payers.apply(effects().ownerOfFirst(ManagedState.nameOf(sent.key())), sent);
+        MachineOptions.Backlog limit = limit();
+        return fillOf(useOf(receiver), limit) > fillOf(useOf(sender), limit);
+    }
+
+    private static double fillOf(QueueSize use, MachineOptions.Backlog limit) {
+        return Math.max((double) use.count() / limit.effects(), (double) use.bytes() / limit.bytes());
+    }
+
+    /** Whether there is room to set an entry's command aside. */
+    boolean maySetAside(PreparedEntry next, GrowthCheck growth) {
+        if (growth.maySetAside(state)) {
+            state.managed().setAsideInReserve.clear();
+            return true;
+        }
+        String partition = of(next);
         if (partition == null) {
             return false;
         }
-        boolean small = (double) setAside.of(partition).bytes() * PARTS < growth.setAsideReserve(state);
-        if (small) {
-            setAside.add(partition, 1, HeapData.ofItem(partition, command));
+        PartitionUse used = state.managed().setAsideInReserve;
+        long taken = used.totalUpTo(Integer.MAX_VALUE, Long.MAX_VALUE).bytes();
+        return (double) used.of(partition).bytes() * PARTS < growth.setAsideReserve(state, taken);
+    }
+
+    /** Like {@link #maySetAside}, and counts the command if it takes the reserve. */
+    boolean setsAside(PreparedEntry next, GrowthCheck growth) {
+        boolean may = maySetAside(next, growth);
+        String partition = may && !growth.maySetAside(state) ? of(next) : null;
+        if (partition != null) {
+            state.managed().setAsideInReserve.add(partition, 1, HeapData.ofItem(partition, commandOf(next)));
         }
-        return small;
+        return may;
+    }
+
+    private @Nullable String of(PreparedEntry next) {
+        Encoded command = commandOf(next);
+        return command == null ? null : next.timer() == null ? of(command) : of(next.timer());
+    }
+
+    private static @Nullable Encoded commandOf(PreparedEntry next) {
+        return next.timer() == null ? next.command() : next.timer().command();
     }
 }

@@ -29,7 +29,9 @@ final class ResumeSchedule {
     private final AppliedState<?> state;
     private final PartitionShares shares;
     private final ManagedTables tables;
-    private final MachineOptions.Backlog limit;
+
+    /** As of the last step. */
+    private MachineOptions.Backlog limit;
 
     /** Unless a scan is pending, includes every effect key that has parked timers and is below its own limit. */
     private final Set<String> queues = new LinkedHashSet<>();
@@ -59,13 +61,13 @@ final class ResumeSchedule {
     private long unusedBefore;
 
     /** Starts once the leader's first entry is applied, so that all later entries are its own. */
-    ResumeSchedule(AppliedState<?> state, MachineOptions.Backlog limit) {
+    ResumeSchedule(AppliedState<?> state, PartitionShares shares) {
         this.state = state;
         this.tables = state.managed();
-        this.limit = limit;
+        this.limit = shares.limit();
 
         this.probes = new CauseProbes(state);
-        this.shares = new PartitionShares(state);
+        this.shares = shares;
         tables.mayResume = this::changed;
     }
 
@@ -119,6 +121,7 @@ final class ResumeSchedule {
 
     /** Returns the entries to append now. Timers that were held resume unless the leader still {@code holds} them. */
     List<Payload> step(boolean holds) {
+        limit = shares.limit();
         if (wave > 0) {
             if (state.counts().resumes() - appliedBefore < wave) {
                 return List.of();

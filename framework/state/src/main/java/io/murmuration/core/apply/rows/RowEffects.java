@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ public final class RowEffects extends EffectBacklog {
     /** Not replicated, and null unless a leader has asked for it. It covers the effects up to {@link #counted}. */
     private @Nullable PartitionUse use;
 
-    private Partitions rule = Partitions.NONE;
+    private BiFunction<byte[], Effect, String> payers = (owner, effect) -> "";
     private long counted;
 
     private record Queue(Row row, QueueSize size, long first) {
@@ -124,7 +125,7 @@ public final class RowEffects extends EffectBacklog {
 
     private void charge(long number, byte[] owner, Effect effect, int sign) {
         if (use != null && number <= counted) {
-            use.add(partitionOf(owner, rule), sign, bytesOf(effect));
+            use.add(payers.apply(owner, effect), sign, bytesOf(effect));
         }
     }
 
@@ -134,13 +135,13 @@ public final class RowEffects extends EffectBacklog {
     }
 
     /**
-     * What each partition holds. No call reads more than a slice of the backlog, oldest first, so the first results may
-     * be too low.
+     * What each partition holds, given that of an effect's owner and the effect. No call reads more than a slice of the
+     * backlog, oldest first, so the first results may be too low.
      */
-    public PartitionUse useBy(Partitions partitions) {
+    public PartitionUse useBy(BiFunction<byte[], Effect, String> partitionOf) {
         if (use == null) {
             use = new PartitionUse();
-            rule = partitions;
+            payers = partitionOf;
             counted = -1;
         }
         PartitionUse result = use;
@@ -161,7 +162,7 @@ public final class RowEffects extends EffectBacklog {
     /** Continues the count of a backlog that has the same effects. */
     public void inheritUse(RowEffects original) {
         use = original.use == null ? null : original.use.copy();
-        rule = original.rule;
+        payers = original.payers;
         counted = original.counted;
     }
 

@@ -154,10 +154,12 @@ public abstract class EffectBacklog {
     /**
      * Like {@link #whyFull}, for the fold of a relayed command. It may use twice the limits, and more if its sender is
      * at least as full. So the fullest queue of all groups can always deliver, and no cycle of groups waits for ever.
-     * Callers never get in that way, so their work reaches at most twice the limits, plus one effect for each hop.
+     * Callers never get in that way, so their work reaches at most twice the limits, plus one effect for each hop. The
+     * hard ceiling follows the {@code declared} limits, so a shortage of memory does not lower it.
      */
     @Nullable
-    public String whyFullForRelayed(String key, MachineOptions.Backlog limit, long senderFill) {
+    public String whyFullForRelayed(
+            String key, MachineOptions.Backlog limit, MachineOptions.Backlog declared, long senderFill) {
         String why = whyFull(
                 key,
                 new MachineOptions.Backlog(
@@ -166,8 +168,8 @@ public abstract class EffectBacklog {
         if (why == null || fill(key, limit) > senderFill) {
             return why;
         }
-        if ((count - CEILING_EXTRA_EFFECTS) / CEILING < limit.effects()
-                && (bytes - CEILING_EXTRA_BYTES) / CEILING < limit.bytes()) {
+        if ((count - CEILING_EXTRA_EFFECTS) / CEILING < declared.effects()
+                && (bytes - CEILING_EXTRA_BYTES) / CEILING < declared.bytes()) {
             return null;
         }
         return String.format(
