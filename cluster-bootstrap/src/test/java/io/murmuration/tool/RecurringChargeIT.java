@@ -104,6 +104,10 @@ final class RecurringChargeIT {
                 .build();
     }
 
+    static StateMachine<Entities<Account>> fixed() {
+        return machine(PERIODS, 10);
+    }
+
     private static String walletOf(String customer) {
         return "wallet-" + customer;
     }
@@ -144,36 +148,74 @@ final class RecurringChargeIT {
                         "--members=n1")
                 .exits(0);
         dropsRepliesToCy = false;
+        Instant beforeRelease;
         try (AdminNodes nodes = new AdminNodes(directory, "n1")) {
-            GroupClient shop = start(nodes, sharded, machine(PERIODS, 10));
-            String scope = sharded ? "--service shop" : "--group shop";
-            Path cutOff = Files.writeString(
-                    root.resolve("cut-off"),
-                    Files.readString(list()).substring(0, 700).strip() + "{");
-            assertThat(nodes.run("n1", "release --confirm shop --outcomes", cutOff)
-                            .exits(2)
-                            .err())
-                    .contains("Nothing was released");
-            nodes.run("n1", "release --confirm shop --outcomes", list()).exits(0);
-            List.of("ann", "dee", "eve").forEach(each -> awaitPaid(shop, each, PERIODS));
-            nodes.run("n1", "release --confirm shop --outcomes", list()).exits(0);
-
-            await().atMost(LONG)
-                    .untilAsserted(() -> assertThat(
-                                    nodes.run("n1", "effects " + scope).exits(0).out())
-                            .contains("its value differs", "is unknown"));
-            assertThat(List.of(chargesOf("bob"), chargesOf("cy"))).containsExactly(2L, 1L);
-            nodes.run("n1", "effects complete --all " + scope).exits(2);
-            nodes.run("n1", "effects complete --all --confirm shop " + scope).exits(0);
-            awaitPaid(shop, "bob", PERIODS);
-            completeChargeOfCy(nodes, scope);
-            awaitPaid(shop, "cy", PERIODS - 1);
-            result(shop.ask(new Subscribe("late"), LONG));
-            awaitPaid(shop, "late", PERIODS);
+            GroupClient shop = start(nodes, sharded, fixed());
+            ArchiveFollower follower = new ArchiveFollower(nodes, "n1", root.resolve("archive"));
+            follower.awaitNow();
+            beforeRelease = Instant.now();
+            follower.awaitNow();
+            releaseAndDecide(nodes, shop, sharded ? "--service shop" : "--group shop");
+            nodes.run("n1", "hold --confirm shop").exits(0);
+            follower.awaitNow();
+            follower.stop();
         }
         assertThat(customers).allSatisfy(each -> assertThat(chargesOf(each)).isEqualTo(PERIODS));
         assertThat(chargesOf("late")).isEqualTo(2 + PERIODS);
         assertThat(thanks.values()).doesNotHaveDuplicates();
+
+        // A second undo lists each charge and mail once, whichever service has delivered it.
+        for (Instant time : List.of(before, beforeRelease)) {
+            Path out = Files.createTempDirectory(root, "again").resolve("backup");
+            CommandRun.of("restore", root.resolve("archive"), "--until", time, "--out", out)
+                    .exits(0);
+            List<UUID> ids = lines(out.resolveSibling("backup.effects.jsonl")).stream()
+                    .filter(line -> line.has("match"))
+                    .map(line -> UUID.fromString(line.path("id").asText()))
+                    .toList();
+            assertThat(ids)
+                    .filteredOn(id -> !thanks.containsKey(id))
+                    .doesNotHaveDuplicates()
+                    .isSubsetOf(charges.keySet())
+                    .filteredOn(id -> !charges.get(id).wallet().equals(walletOf("late")))
+                    .hasSize(customers.size() * PERIODS);
+        }
+    }
+
+    private void releaseAndDecide(AdminNodes nodes, GroupClient shop, String scope) throws IOException {
+        Path cutOff = Files.writeString(root.resolve("cut-off"), Files.readString(list()) + "{");
+        assertThat(nodes.run("n1", "release --confirm shop --outcomes", cutOff)
+                        .exits(2)
+                        .err())
+                .contains("Nothing was released");
+        nodes.run("n1", "release --confirm shop --outcomes", list()).exits(0);
+        List.of("ann", "dee", "eve").forEach(each -> awaitPaid(shop, each, PERIODS));
+        nodes.run("n1", "release --confirm shop --outcomes", list()).exits(0);
+
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(
+                                nodes.run("n1", "effects " + scope).exits(0).out())
+                        .contains("its value differs", "is unknown"));
+        assertThat(List.of(chargesOf("bob"), chargesOf("cy"))).containsExactly(2L, 1L);
+        nodes.run("n1", "backup " + scope + " --out", root.resolve("waiting")).exits(0);
+        assertThat(CommandRun.of(
+                                "export",
+                                root.resolve("waiting"),
+                                "--out",
+                                root.resolve("export"),
+                                "--definition",
+                                getClass().getName() + ".fixed")
+                        .exits(0)
+                        .err())
+                .contains("still awaits the repetition");
+
+        nodes.run("n1", "effects complete --all " + scope).exits(2);
+        nodes.run("n1", "effects complete --all --confirm shop " + scope).exits(0);
+        awaitPaid(shop, "bob", PERIODS);
+        completeChargeOfCy(nodes, scope);
+        awaitPaid(shop, "cy", PERIODS - 1);
+        result(shop.ask(new Subscribe("late"), LONG));
+        awaitPaid(shop, "late", PERIODS);
     }
 
     /** Returns a time at which each customer's first renewal is pending. */
@@ -237,10 +279,16 @@ final class RecurringChargeIT {
         return root.resolve("backup.effects.jsonl");
     }
 
+    private static List<JsonNode> lines(Path list) throws IOException {
+        return new ObjectMapper()
+                .readerFor(JsonNode.class)
+                .<JsonNode>readValues(list.toFile())
+                .readAll();
+    }
+
     private List<String> listed(String customer) throws IOException {
         List<String> found = new ArrayList<>();
-        for (String text : Files.readAllLines(list())) {
-            JsonNode line = new ObjectMapper().readTree(text);
+        for (JsonNode line : lines(list())) {
             if (line.path("value").path("wallet").asText().equals(walletOf(customer))) {
                 found.add(line.path("outcome").asText() + " "
                         + line.path("advice").asText());

@@ -122,8 +122,8 @@ final class DeliveredEffects implements Closeable {
             try {
                 later.run(progress);
             } finally {
-                unheld |= !later.isHeld(HeldWork.TIMERS) || !later.isHeld(HeldWork.EFFECTS);
                 // A timer that fires while effects are held reaches no receiver.
+                unheld |= !later.isHeld(HeldWork.EFFECTS);
                 if (!later.isHeld(HeldWork.TIMERS) && !later.isHeld(HeldWork.EFFECTS)) {
                     long since =
                             System.currentTimeMillis() - replay.state().time().clockMillis();
@@ -362,7 +362,7 @@ final class DeliveredEffects implements Closeable {
 
     private void warn(Interval last, List<String> warnings) {
         if (unheld && unknown + dueTimers > 0) {
-            warnings.add("The archive ends at " + ArchiveTimes.format(last.until()) + " without a hold of timers and"
+            warnings.add("The archive ends at " + ArchiveTimes.format(last.until()) + " without a hold of"
                     + " effects. If the service ran on, timers may have fired and effects may have been delivered"
                     + " later. The list has those that were pending or due, with the outcome \"unknown\".");
         }
@@ -394,6 +394,8 @@ final class DeliveredEffects implements Closeable {
         line(output, count(Origin.UNKNOWN), "were emitted in a gap of the archive, or before a resharding.");
         if (unknown + dueTimers > 0) {
             output.line("The outcome is unknown for %,d pending effects and %,d due timers.", unknown, dueTimers);
+        } else if (unheld) {
+            output.line("The service was not held when the archive ended, so any later effects are not listed.");
         }
         if (Arrays.stream(Advice.values()).anyMatch(advice -> lines.count(advice) > 0)) {
             output.line("They are listed in %s, each with its outcome and advice:", list);

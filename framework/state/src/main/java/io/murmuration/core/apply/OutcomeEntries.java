@@ -32,7 +32,8 @@ final class OutcomeEntries {
             }
             if (!tables.areRows() || !state.members().predecessors().groups().contains(outcome.restoredFrom())) {
                 return new Reply.Declined("The group was not restored from the backup that the list belongs to. Use the"
-                        + " URL of a restored node, and the list that was written with its backup.");
+                        + " URL of a restored node, and the list that was written with its backup. After a resharding it does"
+                        + " not apply, so restore without --shards first.");
             }
             outcomes.add(outcome);
         }
