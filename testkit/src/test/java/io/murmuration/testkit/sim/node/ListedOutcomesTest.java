@@ -23,9 +23,8 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restored leader recognizes the effects that the outside world has already. */
 class ListedOutcomesTest {
@@ -122,9 +121,13 @@ class ListedOutcomesTest {
         return tables().effects.first(key).id().toString();
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void eachOutcomeStandsForOneEffectThroughRestartsAndRepeatedUploads(long seed) {
+    @Test
+    void eachOutcomeStandsForOneEffectThroughRestartsAndRepeatedUploads() {
+        LongStream.rangeClosed(1, 6).forEach(this::runWithFaults);
+    }
+
+    private void runWithFaults(long seed) {
+        list.clear();
         Random random = new Random(seed);
         leader = restored(random.nextBoolean());
         List<Object> expected = new ArrayList<>();
@@ -167,7 +170,7 @@ class ListedOutcomesTest {
             }
         }
 
-        assertThat(leader.delivered).containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(leader.delivered).as("seed %d", seed).containsExactlyInAnyOrderElementsOf(expected);
         assertThat(tables().isEmpty()).isTrue();
         RowTable follower = leader.follower(MACHINE).appliedState().table();
         assertThat(follower.rowBytes())
