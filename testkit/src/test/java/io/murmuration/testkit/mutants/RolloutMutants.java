@@ -62,6 +62,10 @@ final class RolloutMutants {
                 Mutant.of("leader gives way to a canary without the feed", SOURCE, "the feed lacks events")
                         .patch(GUARD, "return feed != null", "return false && feed != null")
                         .caughtByUnitTest(BAD + "aLeaderKeepsPublishingBesideACanaryWithoutTheFeed"),
+                Mutant.of("canary limits a release that is not adopted yet", SOURCE, "a quiet group refuses all writes")
+                        .patch("core/log/MemberReleases.java", "Quorum.reached(state.members(), same)", "false")
+                        .caughtByUnitTest(
+                                "io.murmuration.core.log.FeatureActivationTest#aCanaryDoesNotHoldUpTheCommandsOfAQuorum"),
                 Mutant.of("new kind moves no leadership", SOURCE, "its callers are refused until the rollout ends")
                         .patch(GUARD, "StoredRelations.isKind(cause.relation())", "false")
                         .caughtByUnitTest(BAD + "aFoldThatCallsANewKindIsLeftToAnOldVoter"));

@@ -138,10 +138,15 @@ final class MemberReleases {
         return Quorum.reached(state.members(), agrees.or(this::isSelf)) ? agrees : adopted ? serves : runs;
     }
 
-    /** Whether commands must be ones that a member can decode. The adopted release's are not held back for another. */
+    /**
+     * Whether commands must be ones that a member can decode. A release that is not adopted holds back neither those of
+     * the adopted one nor those of a quorum's, which a group adopts only with its next result.
+     */
     boolean limitsCommands(Peer member, long now) {
+        Predicate<Peer> same =
+                peer -> isSelf(peer) || (hasAnnounced(peer) && releaseOf(peer).equals(own));
         return replication.answers(member, now)
-                && !(state.fit().isAdopted() && fitOf(member).isUnadopted())
+                && !(fitOf(member).isUnadopted() && (state.fit().isAdopted() || Quorum.reached(state.members(), same)))
                 && (!state.members().votes(member) || protectedAt(now).test(member));
     }
 

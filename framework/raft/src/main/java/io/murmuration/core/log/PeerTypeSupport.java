@@ -105,7 +105,10 @@ final class PeerTypeSupport {
         // If neither release reads the other's field, no order of deployment helps, so the majority decides.
         Predicate<Peer> conflicting = peer -> used.stream()
                 .anyMatch(name -> lackedBy(peer).contains(name) && PartNames.conflicts(name, lackedBy(peer)));
+        // The same holds if each of them requires a field that the other lacks.
+        Predicate<Peer> renamed =
+                peer -> used.stream().filter(lackedBy(peer)::contains).allMatch(incompleteFor(peer)::contains);
         return Quorum.reached(members, able)
-                && members.everyone().allMatch(able.or(conflicting).or(responsive.negate()));
+                && members.everyone().allMatch(able.or(conflicting).or(renamed).or(responsive.negate()));
     }
 }

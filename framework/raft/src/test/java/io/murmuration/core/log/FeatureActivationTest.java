@@ -315,6 +315,15 @@ class FeatureActivationTest {
     }
 
     @Test
+    void aCanaryDoesNotHoldUpTheCommandsOfAQuorum() {
+        ReplicatedLog log = leader(THREE, 0);
+        announce(log, "a", UPGRADED, 0);
+        announce(log, "b", Set.of("Join", "Tier#", "Tier#BASIC", "setting:unadopted="), 0);
+
+        assertThat(refusals(log, GOLD, 0)).isEmpty();
+    }
+
+    @Test
     void refusesAnEnumConstantThatAResponsiveMemberLacks() {
         ReplicatedLog log = leader(THREE, 0);
         announce(log, "a", RELEASE, 0);
