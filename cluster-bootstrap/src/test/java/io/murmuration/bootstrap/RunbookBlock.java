@@ -10,8 +10,10 @@ import java.util.regex.Pattern;
 
 /** A code block of the operations guide, and the heading of its section. */
 public record RunbookBlock(String heading, String script) {
-    /** The section that {@code ArchiveCopyIT} runs. {@link RunbookIT} runs all others. */
+    /** The sections that {@code ArchiveCopyIT} runs. {@link RunbookIT} runs all others. */
     public static final String COPY_AN_ARCHIVE = "Copy an archive off the cluster";
+
+    public static final String ENCRYPT_THE_COPY = "Encrypt the copy";
 
     private static final Pattern HEADING_OR_BLOCK =
             Pattern.compile("^#+ ([^\\n]+)$|^ *```\\w*\\n(.*?)^ *```$", Pattern.MULTILINE | Pattern.DOTALL);

@@ -46,7 +46,8 @@ final class RunbookShell implements AutoCloseable {
     RunbookShell(Path page, RunbookHosts hosts) throws IOException {
         this.hosts = hosts;
         blocks.addAll(RunbookBlock.allIn(page));
-        blocks.removeIf(block -> block.heading().equals(RunbookBlock.COPY_AN_ARCHIVE));
+        blocks.removeIf(block -> List.of(RunbookBlock.COPY_AN_ARCHIVE, RunbookBlock.ENCRYPT_THE_COPY)
+                .contains(block.heading()));
         ProcessBuilder builder = new ProcessBuilder("bash").redirectErrorStream(true);
         builder.environment().clear();
         bash = builder.start();

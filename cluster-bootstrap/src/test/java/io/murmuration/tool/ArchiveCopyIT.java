@@ -13,6 +13,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.Query;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -20,6 +21,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,13 +55,15 @@ final class ArchiveCopyIT {
 
     private record Written(Deposit deposit, Instant sent, Instant acknowledged) {}
 
-    /** The section's code blocks, in their order. */
+    /** The sections' code blocks, in their order. */
     private enum Step {
         COPY,
         PRUNE,
         COPY_BACK,
         CHECK,
-        RESTORE
+        RESTORE,
+        CREATE_PASSWORD,
+        ENCRYPT
     }
 
     @TempDir
@@ -79,13 +85,65 @@ final class ArchiveCopyIT {
                         .build());
     }
 
-    @Test
-    void aCopyInObjectStorageOutlivesTheLocalArchiveAndRestoresWhatItPrints() throws Exception {
+    @BeforeEach
+    void readRunbook() throws IOException {
         scripts = RunbookBlock.allIn(Path.of("../docs/operations/runbook.md")).stream()
-                .filter(block -> block.heading().equals(RunbookBlock.COPY_AN_ARCHIVE))
+                .filter(block -> List.of(RunbookBlock.COPY_AN_ARCHIVE, RunbookBlock.ENCRYPT_THE_COPY)
+                        .contains(block.heading()))
                 .map(RunbookBlock::script)
                 .toList();
         assertThat(scripts).hasSameSizeAs(Step.values());
+    }
+
+    /** Before 1.63, an interrupted rclone leaves the beginning of a file under its final name. */
+    @Test
+    void anEncryptedCopyOnADiskIsCompletedAfterInterruptionsAndRestores() throws Exception {
+        Path disk = Files.createDirectory(root.resolve("disk"));
+        String storage = "[storage]\ntype = alias\nremote = " + disk + "\n";
+        shell = new OperatorShell(root, storage);
+        try (AdminNodes cluster = new AdminNodes(root, "n1")) {
+            nodes = cluster;
+            bank = nodes.start("n1", FAST).start(group());
+            result(bank.ready());
+            whileArchiving("7d", this::deposit);
+        }
+        follow(Step.CREATE_PASSWORD).exits(0);
+        follow(Step.CREATE_PASSWORD).exits(1);
+        follow(Step.ENCRYPT).exits(0);
+        follow(Step.COPY).exits(0);
+        truncateLargestFile(disk);
+        follow(Step.COPY).exits(0);
+        follow(Step.PRUNE).exits(0);
+        assertThat(filesIn(disk))
+                .hasSameSizeAs(localFiles())
+                .allSatisfy(file -> assertThat(file + Files.readString(disk.resolve(file), StandardCharsets.ISO_8859_1))
+                        .doesNotContain(".segment", "timeline", "MURMBKUP"));
+        truncateLargestFile(archive());
+        follow(Step.COPY).exits(1);
+
+        // Another machine has only the password.
+        setAside(archive());
+        shell = new OperatorShell(root, storage);
+        follow(Step.ENCRYPT).exits(0);
+        follow(Step.COPY_BACK).exits(0);
+        truncateLargestFile(copy());
+        follow(Step.COPY_BACK).exits(0);
+        assertThat(follow(Step.CHECK).exits(0).out()).contains("an intact archive");
+        follow(Step.RESTORE, "TIME=latest").exits(0);
+        compare(root.resolve("bank.backup"), Instant.now());
+    }
+
+    private static void truncateLargestFile(Path directory) throws IOException {
+        Path largest = filesIn(directory).stream()
+                .map(directory::resolve)
+                .max(Comparator.comparingLong(file -> file.toFile().length()))
+                .orElseThrow();
+        byte[] bytes = Files.readAllBytes(largest);
+        Files.write(largest, Arrays.copyOf(bytes, bytes.length / 2));
+    }
+
+    @Test
+    void aCopyInObjectStorageOutlivesTheLocalArchiveAndRestoresWhatItPrints() throws Exception {
         try (S3Server s3 = new S3Server(root.resolve("s3"));
                 AdminNodes cluster = new AdminNodes(root, "n1")) {
             shell = new OperatorShell(root, s3.rcloneConfiguration("offsite"));
