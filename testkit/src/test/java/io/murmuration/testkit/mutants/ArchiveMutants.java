@@ -53,6 +53,32 @@ final class ArchiveMutants {
                         .withFaults(SimulatorTrial.ARCHIVE + "CRASH,POWER_FAILURE")
                         .caughtBy("RESTORABLE")
                         .from(6),
+                Mutant.of("archiver ignores corrupt entries", RULE, "it reports times that do not restore")
+                        .patch("data/archive/FileAudit.java", "file.verifyEntries(segment);", "")
+                        .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
+                        .caughtBy("RESTORABLE"),
+                Mutant.of("archiver never reads its base", RULE, "it reports times that do not restore")
+                        .patch(
+                                "data/archive/FileAudit.java",
+                                "LogReplay.check(base, group);",
+                                "Files.size(base.file(group));")
+                        .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
+                        .caughtBy("RESTORABLE"),
+                Mutant.of("stored pins end with the first renewal", RULE, "a restart causes a gap in another archive")
+                        .patch(
+                                "core/log/ArchivePins.java",
+                                "boolean known =",
+                                "pins.values().removeIf(pin -> pin.renewedAt() == startedAt); boolean known =")
+                        .patch(
+                                "core/log/ArchivePins.java",
+                                "recovered = PinNoted.NONE;",
+                                "recovered = PinNoted.NONE; startedAt = now;")
+                        .patch(
+                                "core/log/ArchivePins.java",
+                                "private long unwantedSince;",
+                                "private long unwantedSince, startedAt;")
+                        .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
+                        .caughtBy("ARCHIVE_FOLLOWS"),
                 Mutant.of("pin never gives way", RULE, "a stalled archiver stops all writes")
                         .patch("core/log/ArchivePins.java", "&& !isAffordable(pin, now)", "&& now == 0")
                         .withFaults(SimulatorTrial.ARCHIVE + "DELAY")

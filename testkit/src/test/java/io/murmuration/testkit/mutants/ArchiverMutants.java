@@ -57,6 +57,9 @@ final class ArchiverMutants {
                 Mutant.of("pruning trusts a base", SOURCE, "the only usable base is deleted")
                         .patch("data/archive/Retention.java", "!intact.join() || ", "")
                         .caughtByUnitTest(DIRECTORY + "aCorruptBaseReplacesNoOther"),
+                Mutant.of("one clock dates the stored bases", SOURCE, "a clock that is ahead prunes the retention")
+                        .patch("data/archive/Retention.java", "? own : nodes.minus(USABLE_DELAY)", "? own : own")
+                        .caughtByUnitTest(DIRECTORY + "aClockThatIsAheadAtARestartPrunesNothing"),
                 Mutant.of("bases are due by the wall clock", SOURCE, "a slow clock postpones them")
                         .patch(
                                 "data/archive/Retention.java",

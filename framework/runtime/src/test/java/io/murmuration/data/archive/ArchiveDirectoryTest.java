@@ -61,8 +61,13 @@ class ArchiveDirectoryTest {
 
     @ParameterizedTest(name = "archiver {0} s, nodes {1} s, with a restart: {2}")
     @CsvSource({
-        "31536000, 0, false", "31536000, 0, true", "90, 0, false", "90, 0, true",
-        "0, 31536000, false", "0, 31536000, true", "0, -31536000, false", "31536000, 31536000, false"
+        "31536000, 0, false",
+        "90, 0, false",
+        "90, 0, true",
+        "0, 31536000, false",
+        "0, 31536000, true",
+        "0, -31536000, false",
+        "31536000, 31536000, false"
     })
     void aClockThatJumpsNeitherPrunesTheRetentionNorEndsThePruning(long own, long nodes, boolean restarts)
             throws IOException {
@@ -80,6 +85,11 @@ class ArchiveDirectoryTest {
 
         work(20);
         assertThat(rig.files("base-.*")).hasSizeLessThan(5);
+    }
+
+    @Test
+    void aClockThatIsAheadAtARestartPrunesNothing() throws IOException {
+        aClockThatJumpsNeitherPrunesTheRetentionNorEndsThePruning(31_536_000, 0, true);
     }
 
     @Test

@@ -27,6 +27,8 @@ public final class ArchiveCounts {
         MOVES("moves of archived replicas"),
         PRUNED("pruned archives"),
         CRASHES("crashes of the archiver"),
+        HARMED("files harmed"),
+        SHARED_RESTARTS("restarts under two archivers"),
         OUTRUN("stalled archivers outrun by writers");
 
         private final String text;

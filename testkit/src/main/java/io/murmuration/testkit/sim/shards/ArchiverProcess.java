@@ -70,6 +70,7 @@ final class ArchiverProcess implements Archiver.Listener, Closeable {
     private long offsetMillis;
     private long dueAt;
     private int deaths;
+    private long rounds;
     private boolean stepping;
     private boolean dead;
     private boolean jumped;
@@ -191,7 +192,7 @@ final class ArchiverProcess implements Archiver.Listener, Closeable {
         long shown = readings.stream().reduce(clock().toEpochMilli(), Math::max);
         readings.forEach(millis -> windows.merge(millis, step, Window::joined));
         readings.clear();
-        Instant restorable = archiver == null ? null : archiver.restorable();
+        Instant restorable = restorable();
         if (restorable != null && !restorable.equals(before)) {
             promises.add(new Promise(restorable, Instant.ofEpochMilli(shown), step));
         }
@@ -274,14 +275,27 @@ final class ArchiverProcess implements Archiver.Listener, Closeable {
                 .toList();
     }
 
+    /** What the running process reports. */
+    @Nullable
+    Instant restorable() {
+        return archiver == null ? null : archiver.restorable();
+    }
+
+    long rounds() {
+        return rounds;
+    }
+
+    /** The directory has a random name, and the archiver's id depends on that. */
     @Override
     public void event(String text) {
-        engine.trace("archiver: " + text);
+        engine.trace(
+                "archiver: " + text.replace(root.toString(), "").replaceAll("archiver [0-9a-f]{8}", "archiver ID"));
     }
 
     @Override
     public void progress(String text) {
-        engine.trace("archiver: " + text);
+        rounds++;
+        event(text);
     }
 
     @Override

@@ -30,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a service with a continuous backup. It restores random times when the faults end, requires that the archive
@@ -57,13 +58,14 @@ public final class ServiceArchive {
     private final CommittedLogs logs;
     private final Restorer restorer;
     private final ArchiverProcess archiver;
+    private final @Nullable SecondArchive second;
     private final Operator operator;
     private final boolean scarce;
 
     /** The archived shards. A single one stands for a group that is no part of a service. */
     private final List<Integer> shards;
 
-    private ServiceArchive(ServiceSimulation simulation, ArchiveCounts counts, Path root) {
+    private ServiceArchive(ServiceSimulation simulation, ArchiveCounts counts, Path root) throws IOException {
         this.simulation = simulation;
         this.engine = simulation.engine();
         this.random = engine.random("archive");
@@ -84,6 +86,8 @@ public final class ServiceArchive {
         long skewMillis = random.pick(List.of(0L, 1L, 1L, 4L)) * simulation.timeout() / FaultProfile.MILLI;
         long startMillis = simulation.twin().first().millis() + random.between(-skewMillis, skewMillis);
         this.archiver = new ArchiverProcess(simulation, layout, root, startMillis, counts);
+        boolean two = !scarce && engine.random("second archive").chance(0.25);
+        this.second = two ? new SecondArchive(simulation, layout, root, archiver, counts) : null;
         simulation.nodes().forEach(node -> node.first().clock().jump(random.between(-skewMillis, skewMillis)));
         simulation.checker().alsoNotify(logs);
         simulation.clients().thinkAtLeast(simulation.timeout() * 2 / 3);
@@ -122,8 +126,13 @@ public final class ServiceArchive {
     private void run() throws IOException {
         Map<Integer, Operator.Backup> backups = new TreeMap<>();
         boolean starts = random.chance(0.15) && shards.size() > 1;
-        try (archiver) {
-            archiver.runUntil(simulation.begin(), () -> false);
+        try (archiver;
+                second) {
+            long calmAt = simulation.begin();
+            if (second != null) {
+                second.runUntil(calmAt);
+            }
+            archiver.runUntil(calmAt, () -> false);
             ArchiveChecker checker = read();
             for (int count = 0; count < RESTORES && !checker.isEmpty(); count++) {
                 Checked checked = checker.restoreAny(random);
@@ -144,6 +153,9 @@ public final class ServiceArchive {
             if (scarce && shards.size() > 1) {
                 demandWrites(simulation.anyCommand().shard());
                 demandCatchUp();
+            }
+            if (second != null) {
+                second.demand();
             }
             if (!backups.isEmpty()) {
                 simulation.restoreService(backups);
