@@ -56,14 +56,16 @@ final class ArchiveMutants {
                 Mutant.of("archiver ignores corrupt entries", RULE, "it reports times that do not restore")
                         .patch("data/archive/FileAudit.java", "file.verifyEntries(segment);", "")
                         .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
-                        .caughtBy("RESTORABLE"),
+                        .caughtBy("RESTORABLE")
+                        .from(4),
                 Mutant.of("archiver never reads its base", RULE, "it reports times that do not restore")
                         .patch(
                                 "data/archive/FileAudit.java",
                                 "LogReplay.check(base, group);",
                                 "Files.size(base.file(group));")
                         .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
-                        .caughtBy("RESTORABLE"),
+                        .caughtBy("RESTORABLE")
+                        .from(4),
                 Mutant.of("stored pins end with the first renewal", RULE, "a restart causes a gap in another archive")
                         .patch(
                                 "core/log/ArchivePins.java",
@@ -78,7 +80,8 @@ final class ArchiveMutants {
                                 "private long unwantedSince;",
                                 "private long unwantedSince, startedAt;")
                         .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
-                        .caughtBy("ARCHIVE_FOLLOWS"),
+                        .caughtBy("ARCHIVE_FOLLOWS")
+                        .from(4),
                 Mutant.of("pin never gives way", RULE, "a stalled archiver stops all writes")
                         .patch("core/log/ArchivePins.java", "&& !isAffordable(pin, now)", "&& now == 0")
                         .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
