@@ -239,24 +239,20 @@ final class DeliveredEffects implements Closeable {
         private void due(ManagedState.Timer timer, long horizonMillis) {
             LogTime now = replay.state().time();
             long dueIn = timer.dueMillis() - now.elapsedMillis();
-            ObjectNode line = lineOf(ManagedState.Timer.idOf(timer.key()), Origin.TIMER, Outcome.UNKNOWN)
-                    .put("timer", true)
-                    .put("due", ArchiveTimes.format(now.clockMillis() + dueIn));
             UUID identity = ListedOutcome.ofTimer(timer.key());
-            String outcome = end == null
-                    ? "-"
-                    : new ListedOutcome(
-                                    end.group(),
-                                    new UUID(
-                                            identity.getMostSignificantBits(),
-                                            replay.state().applied().index()),
-                                    replay.state().applied().index() + 1,
-                                    identity,
-                                    identity,
-                                    sinceCut(end, now.elapsedMillis(), now.millis()) + horizonMillis,
-                                    Certainty.UNKNOWN,
-                                    null)
-                            .text();
+            long next = replay.state().applied().index() + 1;
+            // Readers take the id of every line that is not a discard for a UUID.
+            UUID id = new UUID(identity.getMostSignificantBits(), next);
+            ObjectNode line = lineOf(id.toString(), Origin.TIMER, Outcome.UNKNOWN)
+                    .put("timer", true)
+                    .put("key", ManagedState.Timer.idOf(timer.key()))
+                    .put("due", ArchiveTimes.format(now.clockMillis() + dueIn));
+            String outcome = "-";
+            if (end != null) {
+                long after = sinceCut(end, now.elapsedMillis(), now.millis()) + horizonMillis;
+                outcome = new ListedOutcome(end.group(), id, next, identity, identity, after, Certainty.UNKNOWN, null)
+                        .text();
+            }
             lines.postpone(
                     values.show(timer.command(), line).toString(),
                     "due " + outcome + " " + gapsMillis.size() + " " + dueIn);
@@ -364,7 +360,8 @@ final class DeliveredEffects implements Closeable {
         if (unheld && unknown + dueTimers > 0) {
             warnings.add("The archive ends at " + ArchiveTimes.format(last.until()) + " without a hold of"
                     + " effects. If the service ran on, timers may have fired and effects may have been delivered"
-                    + " later. The list has those that were pending or due, with the outcome \"unknown\".");
+                    + " later. The list has those that were pending or due, with the outcome \"unknown\"."
+                    + " If it still runs, use \"murmuration undo\", which holds it first.");
         }
         if (purgedMillis > 0) {
             warnings.add("Purged data returns: the backup is from before the purge of "
