@@ -189,6 +189,7 @@ final class RestoreToTimeIT {
             follower.awaitNow();
             result(bank.ask(new Deposit("ann", 100), LONG));
             nodes.run("n1", "backup --service bank --out", backup().toString()).exits(0);
+            follower.awaitNow();
             result(bank.ask(new Deposit("ann", 666), LONG));
             follower.awaitNow();
             follower.stop();
@@ -215,6 +216,10 @@ final class RestoreToTimeIT {
         }
 
         assertThat(history().exits(0).json().findValuesAsText("fate")).containsExactly("kept", "discarded");
+        // The backup's own commands, which have resumed the shards before that time, are no loss.
+        String until = history().json().at("/changes/1/restoreUntil").asText();
+        assertThat(CommandRun.of("check-backup", archive()).exits(0).out())
+                .contains("the last time without them is --until " + Instant.parse(until));
     }
 
     /** Returns the index of the last deposit. */

@@ -3,7 +3,6 @@ package io.murmuration.data.archive;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Epoch;
-import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Predecessors;
 import io.murmuration.data.archive.ArchiveSource.Mark;
 import java.io.IOException;
@@ -131,8 +130,7 @@ public final class Discarded {
         LogCursor cursor = interval.read(log, Math.max(base, shared));
         for (List<Entry> entries = cursor.next(); !entries.isEmpty(); entries = cursor.next()) {
             for (Entry entry : entries) {
-                if ((entry.index() > last.index() || entry.id().term() > last.term())
-                        && entry.payload() instanceof Payload.Evaluated) {
+                if ((entry.index() > last.index() || entry.id().term() > last.term()) && Commands.isCommand(entry)) {
                     return new Bounds(entry.index() - 1, entry.index() - 1);
                 }
             }

@@ -1,7 +1,6 @@
 package io.murmuration.data.archive;
 
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.Payload;
 import java.io.IOException;
 import java.util.List;
 
@@ -22,7 +21,7 @@ public record Tail(long restorable, long dependent) {
             LogCursor cursor = interval.read(log, latest.get(log));
             for (List<Entry> entries = cursor.next(); !entries.isEmpty(); entries = cursor.next()) {
                 for (Entry entry : entries) {
-                    if (entry.payload() instanceof Payload.Evaluated) {
+                    if (Commands.isCommand(entry)) {
                         restorable += entry.index() <= end.get(log) ? 1 : 0;
                         dependent += entry.index() > end.get(log) ? 1 : 0;
                     }

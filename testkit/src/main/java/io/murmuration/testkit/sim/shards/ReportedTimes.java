@@ -112,16 +112,10 @@ final class ReportedTimes {
             Fate fate = discarded.of(log, index);
             History own = checked.shards().get(log).history();
             History now = present.shards().get(log).history();
-            // The base does not show whether its last entries were commands.
-            boolean exact = discarded.of(
-                            log,
-                            cut.interval()
-                                    .baseAt(Instant.EPOCH)
-                                    .groups()
-                                    .get(log)
-                                    .index())
-                    == Fate.KEPT;
-            if (now.startsWith(own) ? fate == Fate.DISCARDED && exact : fate == Fate.KEPT) {
+            // Entries after the last command may be discarded without changing the history.
+            boolean isLogged = own.index
+                    > cut.interval().baseAt(Instant.EPOCH).groups().get(log).index();
+            if (now.startsWith(own) ? isLogged && discarded.of(log, own.index) == Fate.DISCARDED : fate == Fate.KEPT) {
                 throw Invariant.RESTORABLE.violatedBy("Index " + index + " of log " + log + " in the interval "
                         + cut.interval() + " counts as " + fate + ". It has " + own + ", and the present " + now + ".");
             }
