@@ -9,6 +9,7 @@ import io.murmuration.actor.feed.Target;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedView;
 import io.murmuration.core.apply.feed.Projections;
+import io.murmuration.data.HoldChange;
 import io.murmuration.machine.internal.HeldWork;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Projection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Projection.class);
-    private static final Duration TICK = Duration.ofSeconds(1);
+
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int THREADS_MAX = 8;
 
@@ -65,7 +66,15 @@ public final class Projection implements AutoCloseable {
             boolean resets,
             IntFunction<Target<E>> targets) {
         ProjectionSpec<E> spec = new ProjectionSpec<>(
-                name, feed, UUID.randomUUID().toString(), start, resets, targets, threads(name), TICK.toNanos(), LOG);
+                name,
+                feed,
+                UUID.randomUUID().toString(),
+                start,
+                resets,
+                targets,
+                threads(name),
+                HoldChange.TICK.toNanos(),
+                LOG);
         this.name = name;
         this.admin = new ProjectionAdmin(feed.access(), TIMEOUT);
         boolean held = feed.access().holdsProjections();

@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.Feed;
+import io.murmuration.Group;
+import io.murmuration.Replica;
 import io.murmuration.actor.feed.ClientFeed;
 import io.murmuration.actor.feed.Target;
 import io.murmuration.core.apply.feed.FeedOffset;
@@ -15,6 +17,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
@@ -205,6 +208,39 @@ final class HoldIT {
                 .until(() -> mailed.size() >= 2
                         && targets.get(0).names.contains("a")
                         && targets.get(1).names.contains("b"));
+    }
+
+    @Test
+    void aPlainGroupKeepsItsHoldAcrossARestart(@TempDir Path folder) throws IOException {
+        Group<String> group = Group.of(
+                        "notes",
+                        StateMachine.startingFrom("")
+                                .on(
+                                        Order.class,
+                                        (notes, order, meta) -> Applied.of(notes)
+                                                .schedule("t", Duration.ZERO, new Note("", order.name()))
+                                                .emit("mail", new Mail(order.name())))
+                                .on(Note.class, (notes, note, meta) -> Applied.of(notes + note.text()))
+                                .emitting(Mail.class)
+                                .answering(Show.class, (notes, show) -> notes)
+                                .coveringAll(List.of(Order.class, Note.class)))
+                .handling(Mail.class, (mail, delivery) -> CompletableFuture.completedFuture(new Note("", " mailed")));
+        nodes = new Nodes(folder, 1);
+        Replica<String> first = nodes.start(1, "heap").start(group);
+        join(first.ready());
+        nodes.admin(0, "hold --confirm notes");
+        join(first.ask(new Order("", "fired"), LONG));
+        join(first.admin().snapshot(LONG));
+
+        Replica<String> second = nodes.start(1, "heap").start(group);
+        join(second.ready());
+        nodes.admin(0, "hold projections --confirm notes");
+        assertThat(join(second.query(new Show(""), LONG))).isEmpty();
+
+        nodes.admin(0, "release timers --group notes --confirm notes");
+        join(second.await(new Show(""), "fired"::equals, LONG));
+        nodes.admin(0, "release --confirm notes");
+        join(second.await(new Show(""), "fired mailed"::equals, LONG));
     }
 
     @Test

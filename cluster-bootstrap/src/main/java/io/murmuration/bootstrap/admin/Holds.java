@@ -30,7 +30,7 @@ final class Holds {
             throw ApiException.badRequest(store.group() + " has only the framework's own work. Name its service.");
         }
         Set<HeldWork> work = workIn(body.allowing("work"));
-        List<HoldChange> shards = HoldChange.start(access, holds, work, body.timeout());
+        List<HoldChange> shards = HoldChange.start(access, holds, work, body.timeout(), HoldChange.TICK);
         return Operations.Work.of(
                 ReplicaSurvey.<HoldChange.Result>all(Documents.map(shards, HoldChange::result))
                         .thenApply(results -> document(store.group(), holds, work, results)),

@@ -13,11 +13,13 @@ import io.murmuration.core.apply.feed.ProjectionRecord;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardSettings;
@@ -382,6 +384,26 @@ final class DataMoveTest extends DataFiles {
                     .map(to -> result.emit(to, new Add(to, add.amount(), Optional.empty())))
                     .orElse(result);
         }
+    }
+
+    @Test
+    void aHoldSurvivesAnExportAndAReshardingSpreadsIt() throws IOException {
+        FoldedService before = new FoldedService(APPLICATION, layout(2), new Random(1));
+        before.ask(0, null, new SystemCommand(SystemCommand.Kind.HOLD, "timers"));
+        before.ask(1, null, new SystemCommand(SystemCommand.Kind.HOLD, "effects"));
+        Path backup = before.backUp(next());
+
+        FoldedService same = new FoldedService(APPLICATION, layout(2), new Random(2))
+                .restore(move(APPLICATION, backup, layout(2), true));
+        FoldedService more = new FoldedService(APPLICATION, layout(3), new Random(3))
+                .restore(move(APPLICATION, backup, layout(3), false));
+
+        assertThat(same.shards)
+                .map(shard -> HeldWork.words(shard.managed().hold.kinds()))
+                .containsExactly("timers", "effects");
+        assertThat(more.shards)
+                .map(shard -> HeldWork.words(shard.managed().hold.kinds()))
+                .containsOnly("timers, effects");
     }
 
     @Test

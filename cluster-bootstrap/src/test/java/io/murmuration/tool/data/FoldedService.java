@@ -24,6 +24,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableWriter;
@@ -129,7 +130,7 @@ final class FoldedService {
     }
 
     Object ask(int shard, String key, Object command) {
-        Encoded encoded = codec.encode(command);
+        Encoded encoded = command instanceof SystemCommand system ? system.encoded() : codec.encode(command);
         AppliedState<?> state = shards.get(shard);
         fold(shard, new Payload.OpenSession(new UUID(1, 1), "n1"));
         long sequence = state.applied().index();

@@ -6,7 +6,6 @@ import io.murmuration.core.apply.feed.FeedView;
 import io.murmuration.core.apply.feed.ProjectionRecord;
 import io.murmuration.core.apply.feed.Projections;
 import io.murmuration.core.model.Payload;
-import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.HeldWork;
 import java.time.Duration;
 import java.util.Collections;
@@ -27,15 +26,17 @@ import org.jspecify.annotations.Nullable;
  * previous one has completed.
  */
 public final class HoldChange {
-    private static final long POLL_NANOS = 100_000_000;
+    /** The interval at which projections read their records, from which all delays follow. */
+    public static final Duration TICK = Duration.ofSeconds(1);
 
-    /** The polls after which the request is logged again, which makes the leader report again. */
-    private static final int POLLS_PER_REQUEST = 10;
+    /** The request is logged again in each tick, which makes the leader report again. */
+    private static final int POLLS_PER_TICK = 10;
 
-    /**
-     * Longer than a projection's lease on its shard, and than the interval at which an idle client reads its record.
-     */
-    private static final long SILENT_OWNER_NANOS = 12_000_000_000L;
+    /** Longer than the lease of a projection's owner, which may have been replaced without knowing it. */
+    private static final long LEASE_TICKS = 6;
+
+    /** Longer than the interval at which an idle client reads its projection's record. */
+    private static final long SILENT_OWNER_TICKS = 12;
 
     /** Leaves the last call time for its answer. */
     private static final long CALL_NANOS_MIN = 2_000_000_000;
@@ -66,6 +67,7 @@ public final class HoldChange {
     private final boolean holds;
     private final Set<HeldWork> work;
     private final long deadline;
+    private final long tickNanos;
     private final CompletableFuture<Result> result = new CompletableFuture<>();
     private final Map<String, Seen> owners = new HashMap<>();
     private volatile HoldAccess.@Nullable Reading status;
@@ -74,9 +76,10 @@ public final class HoldChange {
     private int polls;
 
     /** Starts the change in every shard. A shard that fails does not stop the others. */
-    public static List<HoldChange> start(HoldAccess access, boolean holds, Set<HeldWork> work, Duration timeout) {
+    public static List<HoldChange> start(
+            HoldAccess access, boolean holds, Set<HeldWork> work, Duration timeout, Duration tick) {
         List<HoldChange> all = IntStream.range(0, access.shards())
-                .mapToObj(shard -> new HoldChange(access, shard, holds, work, timeout))
+                .mapToObj(shard -> new HoldChange(access, shard, holds, work, timeout, tick))
                 .toList();
         all.forEach(each -> each.then(each.request(), logged -> {
             each.loggedAt = access.nanos();
@@ -85,7 +88,9 @@ public final class HoldChange {
         return all;
     }
 
-    private HoldChange(HoldAccess access, int shard, boolean holds, Set<HeldWork> work, Duration timeout) {
+    private HoldChange(
+            HoldAccess access, int shard, boolean holds, Set<HeldWork> work, Duration timeout, Duration tick) {
+        this.tickNanos = tick.toNanos();
         this.access = access;
         this.shard = shard;
         this.holds = holds;
@@ -129,17 +134,25 @@ public final class HoldChange {
             running = report == null
                     ? running
                     : report.running().stream().map(id -> "the effect " + id).toList();
-            pause(++polls < POLLS_PER_REQUEST ? this::read : () -> then(request(), logged -> read()));
+            pause(++polls < POLLS_PER_TICK ? this::read : () -> then(request(), logged -> read()));
             return;
         }
         // A leader that was replaced before the hold may deliver until it steps down.
-        long remaining = awaitsEffects ? loggedAt + 2 * found.electionTimeout().toNanos() - access.nanos() : 0;
-        later(Math.max(0, remaining), this::readProjections);
+        long wait = Math.max(
+                awaitsEffects ? 2 * found.electionTimeout().toNanos() : 0,
+                awaitsProjections() ? LEASE_TICKS * tickNanos : 0);
+        running = List.of("any node that has not learned of the hold");
+        later(Math.max(0, loggedAt + wait - access.nanos()), this::readProjections);
+    }
+
+    private boolean awaitsProjections() {
+        return holds
+                && work.contains(HeldWork.PROJECTIONS)
+                && Objects.requireNonNull(access.options()).publishing() != null;
     }
 
     private void readProjections() {
-        MachineOptions options = Objects.requireNonNull(access.options());
-        if (holds && work.contains(HeldWork.PROJECTIONS) && options.publishing() != null) {
+        if (awaitsProjections()) {
             then(access.readFeed(shard, new FeedQuery.ReadProjections(""), left()), this::checkProjections);
         } else {
             result.complete(new Result(shard, status, List.of(), null));
@@ -168,7 +181,7 @@ public final class HoldChange {
                 projection.name(),
                 new Seen(projection.revision(), access.nanos()),
                 (former, now) -> former.revision() == now.revision() ? former : now);
-        return access.nanos() - seen.since() > SILENT_OWNER_NANOS;
+        return access.nanos() - seen.since() > SILENT_OWNER_TICKS * tickNanos;
     }
 
     /** The owner is gone or cut off, and can start no write. If it has reported meanwhile, this is declined. */
@@ -180,7 +193,7 @@ public final class HoldChange {
 
     private void pause(Runnable next) {
         if (deadline - access.nanos() > 0) {
-            later(POLL_NANOS, next);
+            later(tickNanos / POLLS_PER_TICK, next);
         } else {
             end(null);
         }

@@ -49,7 +49,7 @@ public final class ProjectionRunner<E> {
     private static final int BACKOFF_DOUBLINGS = 3;
 
     /** A write starts only this long after a read has named its owner, so one that is cut off cannot outlast a hold. */
-    private static final int LEASE_TICKS = 8;
+    private static final int LEASE_TICKS = 5;
 
     private final ProjectionSpec<E> spec;
     private final FeedAccess access;

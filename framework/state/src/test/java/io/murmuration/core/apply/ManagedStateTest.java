@@ -18,11 +18,13 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.RestorePoint;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Changed;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.HeldWork;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -167,6 +169,22 @@ class ManagedStateTest {
                         .map(ManagedState.Effect::id))
                 .hasSize(4)
                 .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aRecoveredGroupKeepsTheHoldOfItsPredecessorsLog() {
+        group.apply(group.proposed(new SystemCommand(SystemCommand.Kind.HOLD, "effects").encoded()));
+        RestorePoint start = new RestorePoint(
+                8, new EntryId(100, 2), List.of("n1"), 8, Predecessors.NONE.recovering(Scripted.GROUP));
+
+        Image<?> successor = Succession.image(
+                group.blueprint.withId(new UUID(8, 9)),
+                List.of(),
+                null,
+                new SuccessorSnapshot(start, group.log, Blocks.of()),
+                Till.MEMBERS);
+
+        assertThat(HeldWork.ofBits(successor.managed().held())).containsExactly(HeldWork.EFFECTS);
     }
 
     @Test
