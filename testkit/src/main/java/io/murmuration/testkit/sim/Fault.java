@@ -199,5 +199,12 @@ public enum Fault {
      *
      * @since 0.5.0
      */
-    OVERLOAD
+    OVERLOAD,
+    /**
+     * Not a fault, and only in runs that name it: in some of them, an operator holds and releases timers, effects and
+     * projections. No work may start after a confirmed hold, and all must run after the release.
+     *
+     * @since 0.6.0
+     */
+    HOLD
 }

@@ -81,7 +81,7 @@ public final class SimulatedCluster<S> {
     /** Zero lets the seed choose. */
     private int groups;
 
-    private Set<Fault> faults = EnumSet.complementOf(EnumSet.of(Fault.PURGE));
+    private Set<Fault> faults = EnumSet.complementOf(EnumSet.of(Fault.PURGE, Fault.HOLD));
     /** Null for the default, which scales with the election timeout because faults do. */
     private @Nullable Duration lasting;
 

@@ -4,6 +4,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.request.SystemCommand.Kind;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.testkit.sim.check.ManagedModel.Effect;
 import io.murmuration.testkit.sim.check.ManagedModel.Timer;
 import java.util.Collection;
@@ -34,6 +35,10 @@ final class InterventionModel {
 
     /** Returns the effect that the operator has discarded, or null. */
     static @Nullable Effect apply(SystemCommand intervention, ManagedModel model) {
+        if (intervention.kind() == Kind.HOLD || intervention.kind() == Kind.RELEASE) {
+            int named = HeldWork.bits(HeldWork.parse(intervention.target()));
+            model.held = intervention.kind() == Kind.HOLD ? model.held | named : model.held & ~named;
+        }
         for (Timer timer : model.timers()) {
             boolean named = ManagedState.Timer.idOf(timer.key()).equals(intervention.target());
             boolean retried =

@@ -106,10 +106,12 @@ public final class InvariantChecker extends RaftChecker {
         rethrowFromFold();
         outcomes.folded(node, command, meta, before, result);
         managed.folded(node, command, meta, result);
+        holds().folded(node, command, meta);
     }
 
     @Override
     public void delivers(SimNode node, Object effect, Delivery delivery) {
+        super.delivers(node, effect, delivery);
         managed.delivers(node, effect, delivery);
     }
 

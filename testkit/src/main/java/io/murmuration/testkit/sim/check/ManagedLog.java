@@ -5,6 +5,7 @@ import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.leader.DiskCheck;
 import io.murmuration.core.apply.leader.GrowthCheck;
 import io.murmuration.core.apply.leader.SentCommands;
+import io.murmuration.core.apply.leader.TimerHold;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
 import io.murmuration.core.model.Encoded;
@@ -25,6 +26,7 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.Partitions;
@@ -92,6 +94,10 @@ final class ManagedLog {
     private LogTime time;
     private int featureLevel;
     private boolean mayTick;
+
+    /** Whether timers were held in this term, so that its leader may park them. */
+    private boolean mayPark;
+
     private long term;
     private long leaderEntries;
 
@@ -260,6 +266,7 @@ final class ManagedLog {
             configure(entry, set.members(), fold);
         } else if (entry.term() > term) {
             term = entry.term();
+            mayPark = false;
             mayTick = !model.timers().isEmpty() || model.backlog() > 0;
         }
         require(
@@ -278,6 +285,7 @@ final class ManagedLog {
         if (featureLevel >= FeatureLevel.CHECKED_REPLAY && activates && !keepsWork()) {
             beginIndexChanges();
         }
+        mayPark |= HeldWork.ofBits(model.held).contains(HeldWork.TIMERS);
         RequestModel.requireNoneLost(state, model, entry.index());
         passed.add(new Passed(model.summary(), fold != null, keyReused));
     }
@@ -393,6 +401,12 @@ final class ManagedLog {
     private void hold(Entry entry, Payload.Held held) {
         Timer timer = due(entry, held.original());
         String waitsFor = ManagedModel.waitsFor(held.hold());
+        if (mayPark && TimerHold.QUEUE.equals(waitsFor)) {
+            if (timer != null) {
+                model.hold(timer, waitsFor);
+            }
+            return;
+        }
         if (timer == null || waitsFor == null) {
             throw Invariant.TIMER_ONCE.violatedBy(EventFormatter.of(entry) + " holds a timer, but none is due.");
         }
@@ -488,6 +502,12 @@ final class ManagedLog {
         if (due == null) {
             return;
         }
+        require(
+                payload instanceof Payload.Resume
+                        || due.key().startsWith("//")
+                        || model.nextTimer(TimerHold.QUEUE) == null,
+                Invariant.TIMER_ORDER,
+                () -> due + " fired at " + entry.id() + ", before the timers that a hold has parked.");
         requireRoom(fold);
         for (Action action : fold == null ? List.<Action>of() : fold.result().actions()) {
             require(

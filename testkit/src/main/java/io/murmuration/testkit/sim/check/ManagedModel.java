@@ -52,6 +52,9 @@ final class ManagedModel {
     ManagedState.Retention retention;
     int version;
 
+    /** The kinds of work that an operator has held, as bits. */
+    int held;
+
     /** @param waitsFor the name of the effect key for which it is parked, {@link #OPERATOR}, or null */
     record Timer(
             String key,
@@ -76,11 +79,13 @@ final class ManagedModel {
             int keys,
             long keysHash,
             ManagedState.Retention retention,
-            int version) {}
+            int version,
+            int held) {}
 
     ManagedModel(ManagedState state, Codec codec) {
         retention = state.retention();
         version = state.version();
+        held = state.held();
         state.timers()
                 .forEach(each -> schedule(
                         new Timer(each.key(), each.dueMillis(), codec.decode(each.command()), waitsFor(each.hold()))));
@@ -94,7 +99,8 @@ final class ManagedModel {
     }
 
     Summary summary() {
-        return new Summary(timers.size(), timersHash, backlog, effectsHash, keys.size(), keysHash, retention, version);
+        return new Summary(
+                timers.size(), timersHash, backlog, effectsHash, keys.size(), keysHash, retention, version, held);
     }
 
     private static long hash(Record row) {

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.check;
 
+import io.murmuration.Delivery;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.election.Role;
 import io.murmuration.core.model.ElectionRpc;
@@ -25,6 +26,7 @@ public abstract class RaftChecker implements SimObserver {
     private final HeartbeatBatchChecker heartbeatBatches = new HeartbeatBatchChecker();
     private final QuiescenceChecker quiescence;
     private final ActivationChecker activations;
+    private final HoldChecker holds = new HoldChecker();
 
     protected RaftChecker(SimGroup group, QuiescenceChecker quiescence) {
         this.configurations = new ConfigurationTracker(group);
@@ -145,6 +147,16 @@ public abstract class RaftChecker implements SimObserver {
     public void committed(SimNode node, List<Entry> entries) {
         logs.committed(node, entries);
         activations.committed(entries);
+        holds.committed(node, entries);
+    }
+
+    @Override
+    public void delivers(SimNode node, Object effect, Delivery delivery) {
+        holds.delivers(node, effect, delivery);
+    }
+
+    public HoldChecker holds() {
+        return holds;
     }
 
     @Override

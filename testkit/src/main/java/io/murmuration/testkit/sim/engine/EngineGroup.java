@@ -96,6 +96,11 @@ public abstract class EngineGroup implements Environment {
     /** Returns the checker that applies until an operator incident begins. */
     public abstract RaftChecker checker();
 
+    /** A projection of this group starts to write its target. */
+    public void projects() {
+        engine.checked(checker().holds()::projects);
+    }
+
     /** An incident breaks Raft's assumptions, so other checks apply from now on. */
     public void checkBy(SimObserver checker) {
         incidentChecker = checker;

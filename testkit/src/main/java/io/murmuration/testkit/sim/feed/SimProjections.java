@@ -95,7 +95,7 @@ public final class SimProjections {
             tables.putIfAbsent(
                     name,
                     shards.stream()
-                            .map(shard -> new TallyTable(engine, random()))
+                            .map(shard -> new TallyTable(engine, random(), shard::projects))
                             .toList());
         }
         engine.later(random().around(4 * tick), "", this::look);

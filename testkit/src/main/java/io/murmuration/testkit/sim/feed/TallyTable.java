@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class TallyTable implements Target<Tallies.Changed> {
     final Map<String, Tallies.Tally> tallies = new TreeMap<>();
     private final SimEngine engine;
+    private final Runnable writes;
     private final SimRandom random;
     private final double failures;
     private final SimRandom refusals;
@@ -47,7 +48,8 @@ final class TallyTable implements Target<Tallies.Changed> {
     private String position = "";
     private long downUntil;
 
-    TallyTable(SimEngine engine, SimRandom random) {
+    TallyTable(SimEngine engine, SimRandom random, Runnable writes) {
+        this.writes = writes;
         this.engine = engine;
         this.random = random;
         this.failures = random.nextBoolean() ? 0 : 0.03;
@@ -98,6 +100,7 @@ final class TallyTable implements Target<Tallies.Changed> {
     @Override
     public void write(String from, String to, boolean resets, List<Feed.Item<Tallies.Changed>> items)
             throws IOException {
+        writes.run();
         mayFail();
         if (!from.equals(position)) {
             throw new IOException("The position has moved.");

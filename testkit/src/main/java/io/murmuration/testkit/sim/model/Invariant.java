@@ -60,6 +60,7 @@ public enum Invariant {
     SUCCESSION("A restored or recovered group starts with its source's state, and above its source's indices."),
     TIMER_ONCE("A timer that is not cancelled, replaced or aborted fires once, in order and never early."),
     TIMER_ORDER("A timer waits only for a full backlog or for earlier timers of its effect key, and overtakes none."),
+    WORK_HELD("Between a confirmed hold and its release, no held work starts, and no attempt logs a result."),
     TIMER_FIRES("A healthy leader fires due timers, and leaves no gap above 10 s in the log while it has timers."),
     IDLE_LOG("An idle group without timers or effects writes nothing, and waiting timers cost no entries."),
     EFFECT_DELIVERED("Every committed effect is performed at least once, even if another key keeps failing."),

@@ -48,6 +48,7 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
 
     private boolean closed;
     private boolean stopped;
+    private boolean receiving;
 
     /** {@code groupStart} is null if the group starts with the process. */
     SimGateway(SimNode node, @Nullable GroupStart groupStart, SimRandom random) {
@@ -129,6 +130,7 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
     }
 
     void receive(Object message) {
+        receiving = true;
         if (message instanceof Message.Asked asked) {
             long held = node.host().memoryChecker().held(MemoryUse.REQUESTS);
             Objects.requireNonNull(caller).submit(asked);
@@ -145,6 +147,7 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
             drive((GatewayMessage) message);
         }
         resumeCaller();
+        receiving = false;
     }
 
     private void drive(GatewayMessage message) {
@@ -187,7 +190,7 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
     /** A {@code SimCall} has already waited in the mailbox, as a {@link Message.Asked}. */
     @Override
     public void tell(GatewayMessage message) {
-        if (caller != null && message instanceof GatewayMessage.Mail) {
+        if (caller != null && receiving && message instanceof GatewayMessage.Mail) {
             caller.execute(() -> drive(message));
         } else if (!stopped) {
             node.post(ActorKind.CALLER, ActorKind.GATEWAY, message);

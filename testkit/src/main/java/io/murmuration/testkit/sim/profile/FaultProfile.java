@@ -177,7 +177,7 @@ public final class FaultProfile {
             SimRandom zones = SimRandom.named(seed, "zones");
             Arrays.setAll(distances, pair -> zones.nextLong(timeout / 24));
         }
-        if (!faults.isEmpty() || !allowed.containsAll(EnumSet.complementOf(EnumSet.of(Fault.PURGE)))) {
+        if (!faults.isEmpty() || !allowed.containsAll(EnumSet.complementOf(EnumSet.of(Fault.PURGE, Fault.HOLD)))) {
             drawIncident(oneGroup, SimRandom.named(seed, "kind of incident"));
         }
         draw(Fault.VERIFY, LATER);
@@ -193,6 +193,13 @@ public final class FaultProfile {
         if (group.releases().stream()
                 .anyMatch(release -> !release.options().effects().isEmpty())) {
             draw(Fault.UNRELIABLE_RECEIVER, 0.5);
+        }
+    }
+
+    /** Chooses whether an operator holds work. The models cannot follow that through a session that ends. */
+    public void drawHolds() {
+        if (steady == null && limits.machine().sessions().equals(Sessions.Bounds.DEFAULT)) {
+            draw(Fault.HOLD, 0.25);
         }
     }
 

@@ -103,6 +103,9 @@ final class RecoveryChecker {
         await(() -> group.clients().open() == 0, "calls are still in flight");
         await(this::allServe, "a replica that was stopped is not started");
         allowLongReplays();
+        if (group.equals(simulation.groups().get(0))) {
+            simulation.holds().demand();
+        }
         purge();
         if (sessionsEnd()) {
             // A command that was sent twice in an expired session has an unknown outcome. None may be refused.

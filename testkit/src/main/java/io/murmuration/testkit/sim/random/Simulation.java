@@ -6,6 +6,7 @@ import io.murmuration.testkit.sim.availability.Deployment;
 import io.murmuration.testkit.sim.availability.SteadyRun;
 import io.murmuration.testkit.sim.check.ManagedTally;
 import io.murmuration.testkit.sim.engine.SimEngine;
+import io.murmuration.testkit.sim.engine.SimHolds;
 import io.murmuration.testkit.sim.feed.SimProjections;
 import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.ActorKind;
@@ -41,6 +42,7 @@ public final class Simulation implements Deployment {
     private final TableProfile tables;
     private final EffectReceivers receivers;
     private final SimProjections projections;
+    private final SimHolds holds;
     private final ManagedTally tally = new ManagedTally();
     private final boolean managed;
 
@@ -69,6 +71,9 @@ public final class Simulation implements Deployment {
                 wanted, timeout, profile.faults.isEmpty() || load != null, SimRandom.named(seed, "groups"));
         profile.faults.addAll(leadership.faults);
         profile.drawForGroups(named, groupProfile.count == 1);
+        if (application.managed()) {
+            profile.drawHolds();
+        }
         this.engine = new SimEngine(
                 seed, profile, new SimEngine.Layout(nodes, groupProfile.count, groupProfile.tick), trace, this::kill);
         this.steady = SteadyRun.of(engine, this, nodes);
@@ -82,6 +87,8 @@ public final class Simulation implements Deployment {
         addGroups(named.foundedBy(profile.initialMembers(nodes, engine.random("members"))), callers, application);
         this.projections = new SimProjections(
                 engine, groups.subList(0, 1), node -> node.serves() ? node.api() : null, () -> incident);
+        this.holds =
+                new SimHolds(engine, groups.subList(0, 1), node -> node.serves() ? node.api() : null, () -> incident);
         this.volumes = new FillingVolumes(this);
         this.stalls = new StallInjector(this, leadership, engine.stalled(), engine.disks(), engine.random("stalls"));
         this.idlePeriods = new IdlePeriods(
@@ -120,6 +127,7 @@ public final class Simulation implements Deployment {
         idlePeriods.begin();
         upgrades.begin();
         projections.begin();
+        holds.begin();
         if (profile.has(Fault.PURGE) && steady == null) {
             groups.forEach(group -> group.beginPurges(engine.random("purges")));
         }
@@ -303,6 +311,10 @@ public final class Simulation implements Deployment {
 
     TableProfile tables() {
         return tables;
+    }
+
+    SimHolds holds() {
+        return holds;
     }
 
     SimProjections projections() {

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.shards;
 
+import io.murmuration.EffectHandler;
 import io.murmuration.Group;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.wait.WaitBudget;
@@ -11,6 +12,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.FromEntry;
 import io.murmuration.machine.spi.Relayed;
 import io.murmuration.testkit.sim.check.QuiescenceChecker;
 import io.murmuration.testkit.sim.check.RaftChecker;
@@ -21,7 +23,9 @@ import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.profile.FaultProfile;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 
@@ -92,8 +96,14 @@ final class ServiceGroup extends EngineGroup {
 
     @Override
     public EffectRunner effects(SimNode node) {
+        Group<?> definition = Objects.requireNonNull(node.definition());
+        Map<Class<?>, EffectHandler<?>> handlers = new LinkedHashMap<>(definition.handlers());
+        handlers.replaceAll(
+                (type, handler) -> Command.class.isAssignableFrom(type) || handler instanceof FromEntry.Handler
+                        ? handler
+                        : observed(node, handler));
         return new EffectRunner(
-                Objects.requireNonNull(node.definition()),
+                new Group<>(definition.name(), definition.machine(), handlers, definition.delivery()),
                 node.group().codec(),
                 RESULT_BYTES_MAX,
                 job -> engine.later(
@@ -102,6 +112,14 @@ final class ServiceGroup extends EngineGroup {
                         engine.random("handlers").around(50 * FaultProfile.MICRO),
                         "",
                         () -> simulation.receipts().run(node.groupId(), job)));
+    }
+
+    private <E> EffectHandler<E> observed(SimNode node, EffectHandler<E> handler) {
+        EffectHandler<E> observing = (effect, delivery) -> {
+            engine.checked(() -> observer().delivers(node, effect, delivery));
+            return handler.handle(effect, delivery);
+        };
+        return handler.attemptLimit().map(limit -> limit.on(observing)).orElse(observing);
     }
 
     @Override
@@ -165,6 +183,7 @@ final class ServiceGroup extends EngineGroup {
         @Override
         public void folded(SimNode node, Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
             simulation.checker().folded(node, command, meta, before, result);
+            holds().folded(node, command, meta);
         }
     }
 }

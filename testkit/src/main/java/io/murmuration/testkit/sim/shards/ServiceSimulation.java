@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.shards;
 
 import io.murmuration.EffectHandler;
 import io.murmuration.Group;
+import io.murmuration.GroupClient;
 import io.murmuration.actor.driver.NestedStages;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
@@ -17,6 +18,7 @@ import io.murmuration.testkit.sim.Call;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.availability.SteadyRun;
 import io.murmuration.testkit.sim.engine.SimEngine;
+import io.murmuration.testkit.sim.engine.SimHolds;
 import io.murmuration.testkit.sim.feed.SimProjections;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.Redeployment;
@@ -163,13 +165,11 @@ public final class ServiceSimulation {
     public void run() {
         long end = begin();
         waiters.begin();
-        SimProjections projections = new SimProjections(
-                engine,
-                groups.subList(1, groups.size()),
-                node -> processOf(node).isUp() && !processOf(node).isStopping()
-                        ? processOf(node).service()
-                        : null,
-                checker::hasForked);
+        List<ServiceGroup> shards = groups.subList(1, groups.size());
+        SimProjections projections = new SimProjections(engine, shards, this::clientOf, checker::hasForked);
+        SimHolds holds = new SimHolds(engine, shards, this::clientOf, checker::hasForked);
+        profile.drawHolds();
+        holds.begin();
         projections.begin();
 
         ServicePurges purges = new ServicePurges(this);
@@ -186,6 +186,7 @@ public final class ServiceSimulation {
         purges.calm();
         ServiceRecovery recovery = new ServiceRecovery(this, faults.operator());
         recovery.demand();
+        holds.demand();
         projections.demand();
         if (purging) {
             purges.demand(recovery);
@@ -193,6 +194,12 @@ public final class ServiceSimulation {
         if (run.waiters() > 0) {
             new WaitLiveness(this, waiters, faults.operator(), this::anyCommand).demand();
         }
+    }
+
+    private @Nullable GroupClient clientOf(SimNode node) {
+        return processOf(node).isUp() && !processOf(node).isStopping()
+                ? processOf(node).service()
+                : null;
     }
 
     /** Starts the processes, the faults and the callers. Returns the time at which the faults should end. */
