@@ -13,7 +13,6 @@ import io.murmuration.bootstrap.admin.json.ServiceDocuments.Purged;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.StoreList;
 import io.murmuration.bootstrap.health.ReplicaSurvey;
 import io.murmuration.codec.ValueJson;
-import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.data.DataAccess;
 import io.murmuration.data.EntityQuery;
 import io.murmuration.data.HoldAccess;
@@ -75,9 +74,8 @@ record DataRoutes(LocalNode node) {
         HoldAccess store = (HoldAccess) named(name);
         body.allowing("shard", "outcomes");
         int shard = body.has("shard") ? body.number("shard", store.shards() - 1) : 0;
-        SystemCommand command = new SystemCommand(SystemCommand.Kind.STORE_OUTCOMES, body.name("outcomes"));
         return Operations.Work.of(
-                GroupActions.decide(store, shard, command, body.timeout())
+                GroupActions.aboutOutcomes(store.storeOutcomes(shard, body.name("outcomes"), body.timeout()))
                         .thenApply(done -> new Completed(name, node.name())),
                 () -> "Storing the outcomes.");
     }

@@ -18,9 +18,9 @@ import io.murmuration.bootstrap.admin.json.GroupDocuments.Reseeded;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.SnapshotTaken;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.Transferred;
 import io.murmuration.bootstrap.health.HealthRules;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.request.SystemCommand.Kind;
-import io.murmuration.data.HoldAccess;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -216,17 +216,18 @@ record GroupActions(LocalNode node, Backups backups, Replica<?> replica, Deadlin
     private Operations.Work decide(Kind kind, String target) {
         return intervene(
                 new SystemCommand(kind, target),
-                (command, timeout) -> decide((HoldAccess) replica, 0, command, timeout));
+                (command, timeout) -> aboutOutcomes(((GatewayReplica<?>) replica).submit(command, timeout)));
     }
 
-    /** Logs a command about the outcomes that a restore has listed. */
-    static CompletionStage<Void> decide(HoldAccess store, int shard, SystemCommand command, Duration timeout) {
-        return store.changeOutcomes(shard, command, timeout).exceptionally(failure -> {
+    /** Explains the failure of a command about the outcomes that a restore has listed. */
+    static CompletionStage<Void> aboutOutcomes(CompletionStage<Void> logged) {
+        return logged.exceptionally(failure -> {
             Throwable cause = ApiException.unwrap(failure);
             if (cause instanceof NotAppliedException.Unsupported) {
-                throw ApiException.declined("The outcomes of a restore need feature level " + command.featureLevel()
-                        + ", which is active once all members run this release and none holds it back with"
-                        + " murmuration.feature-level-max. Keep the effects held until then.");
+                throw ApiException.declined(
+                        "The outcomes of a restore need feature level " + FeatureLevel.BOUNDED_REPLIES
+                                + ", which is active once all members run this release and none holds it back with"
+                                + " murmuration.feature-level-max. Keep the effects held until then.");
             }
             throw cause instanceof NotAppliedException.Rejected rejected
                     ? ApiException.declined(rejected.reason())

@@ -1,7 +1,6 @@
 package io.murmuration.data;
 
 import io.murmuration.core.model.Payload;
-import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.internal.FeedAccess;
 import io.murmuration.machine.internal.HeldWork;
 import java.time.Duration;
@@ -14,8 +13,8 @@ public interface HoldAccess extends FeedAccess {
     /** Logs a hold or a release in a shard. */
     CompletionStage<Void> changeHold(int shard, boolean holds, Set<HeldWork> work, Duration timeout);
 
-    /** Logs a command about the outcomes that a restore has listed. */
-    CompletionStage<Void> changeOutcomes(int shard, SystemCommand change, Duration timeout);
+    /** Stores outcomes from the list of a restore in a shard. Their texts are separated by spaces. */
+    CompletionStage<Void> storeOutcomes(int shard, String texts, Duration timeout);
 
     /** Reads a shard's hold linearizably. */
     CompletionStage<Reading> readHold(int shard, Duration timeout);

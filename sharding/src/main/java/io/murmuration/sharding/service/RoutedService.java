@@ -6,7 +6,6 @@ import io.murmuration.GroupClient;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
 import io.murmuration.Versioned;
-import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.data.DataAccess;
 import io.murmuration.data.EntityQuery;
 import io.murmuration.data.HoldAccess;
@@ -422,8 +421,8 @@ public final class RoutedService implements ShardedService, HoldAccess, DataAcce
     }
 
     @Override
-    public CompletionStage<Void> changeOutcomes(int shard, SystemCommand change, Duration timeout) {
-        return slots.get(shard).call(timeout, (client, left) -> ((HoldAccess) client).changeOutcomes(0, change, left));
+    public CompletionStage<Void> storeOutcomes(int shard, String texts, Duration timeout) {
+        return slots.get(shard).call(timeout, (client, left) -> ((HoldAccess) client).storeOutcomes(0, texts, left));
     }
 
     @Override

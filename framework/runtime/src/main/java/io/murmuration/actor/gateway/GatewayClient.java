@@ -271,8 +271,13 @@ public sealed class GatewayClient implements GroupClient, HoldAccess, DataAccess
     }
 
     @Override
-    public CompletionStage<Void> changeOutcomes(int shard, SystemCommand change, Duration timeout) {
-        return submitter.submit(change, timeout);
+    public CompletionStage<Void> storeOutcomes(int shard, String texts, Duration timeout) {
+        return submit(new SystemCommand(SystemCommand.Kind.STORE_OUTCOMES, texts), timeout);
+    }
+
+    /** Logs an operator's command that the public API does not offer. */
+    public CompletionStage<Void> submit(SystemCommand command, Duration timeout) {
+        return submitter.submit(command, timeout);
     }
 
     @Override

@@ -31,9 +31,9 @@ final class OutcomeEntries {
                         "A field \"match\" of the list is malformed. Use the list as it was written.");
             }
             if (!tables.areRows() || !state.members().predecessors().groups().contains(outcome.restoredFrom())) {
-                return new Reply.Declined("The group was not restored from the backup that the list belongs to. Use the"
-                        + " URL of a restored node, and the list that was written with its backup. After a resharding it does"
-                        + " not apply, so restore without --shards first.");
+                return new Reply.Declined("The group was not restored from the backup that the list belongs to."
+                        + " Use the URL of a restored node, and the list that was written with its backup."
+                        + " After a resharding it does not apply, so restore without --shards first.");
             }
             outcomes.add(outcome);
         }
