@@ -64,8 +64,8 @@ final class RolloutMutants {
                         .caughtByUnitTest(BAD + "aLeaderKeepsPublishingBesideACanaryWithoutTheFeed"),
                 Mutant.of("canary limits a release that is not adopted yet", SOURCE, "a quiet group refuses all writes")
                         .patch("core/log/MemberReleases.java", "Quorum.reached(state.members(), same)", "false")
-                        .caughtByUnitTest(
-                                "io.murmuration.core.log.FeatureActivationTest#aCanaryDoesNotHoldUpTheCommandsOfAQuorum"),
+                        .caughtByUnitTest("io.murmuration.core.log.FeatureActivationTest#"
+                                + "aCanaryDoesNotHoldUpTheCommandsOfAQuorum"),
                 Mutant.of("new kind moves no leadership", SOURCE, "its callers are refused until the rollout ends")
                         .patch(GUARD, "StoredRelations.isKind(cause.relation())", "false")
                         .caughtByUnitTest(BAD + "aFoldThatCallsANewKindIsLeftToAnOldVoter"));
