@@ -46,12 +46,16 @@ record RestoreTarget(@Nullable Instant time, boolean isEnd) {
         }
         if (isEnd) {
             Tail tail = Tail.of(interval);
-            if (tail.restorable() + tail.dependent() > 0) {
+            if (tail.restorable() > 0) {
                 warnings.add(String.format(
                         Locale.ROOT,
-                        "The backup also has %,d commands after that time, so its shards stop at different times. It"
-                                + " lacks %,d archived commands, which follow an entry that is not archived.",
-                        tail.restorable(),
+                        "The backup also has %,d commands after that time, so its shards stop at different times.",
+                        tail.restorable()));
+            }
+            if (tail.dependent() > 0) {
+                warnings.add(String.format(
+                        Locale.ROOT,
+                        "The backup lacks %,d archived commands, which follow an entry that is not archived.",
                         tail.dependent()));
             }
         } else if (cut.time().equals(interval.until())) {
