@@ -143,6 +143,9 @@ final class Layout {
         shard.busy = true;
         if (kind == MoveKind.LEADER) {
             leaderMoves++;
+            if (to != null) {
+                to.arriving++;
+            }
             lead(shard, to);
             return;
         }

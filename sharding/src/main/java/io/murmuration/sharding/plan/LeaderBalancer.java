@@ -6,6 +6,9 @@ import java.util.List;
 
 /** Takes leaderships off draining nodes, and balances the leader counts of the nodes that may lead. */
 final class LeaderBalancer extends Balancer {
+    /** A node takes one more leadership at a time for each this many that it has, so a large share arrives soon. */
+    private static final int LED_PER_ARRIVAL = 8;
+
     private final Layout layout;
     private final int shareLow;
     private final int shareHigh;
@@ -74,6 +77,10 @@ final class LeaderBalancer extends Balancer {
 
     @Override
     boolean move(Node from, Node to) {
+        // A node that has just started runs cold code, and only leading shows whether it is fit for more.
+        if (to.arriving > (to.leaders - to.arriving) / LED_PER_ARRIVAL) {
+            return false;
+        }
         for (Shard shard : from.led) {
             if (!shard.busy && canLead(shard, to)) {
                 layout.start(shard, MoveKind.LEADER, from, to);

@@ -20,6 +20,8 @@ final class Node {
     int replicas;
     int leaders;
     int replicaMoves;
+    /** How many of its leaderships are still on their way to it. */
+    int arriving;
     /** Whether one of its lost replicas is being refilled. */
     boolean refills;
 

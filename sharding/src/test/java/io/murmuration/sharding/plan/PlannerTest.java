@@ -159,6 +159,20 @@ class PlannerTest {
     }
 
     @Test
+    void aNodeTakesOneLeadershipAtATimeAndOneMoreForEachEightThatItHas() {
+        assertThat(List.of(0, 7, 8, 16))
+                .extracting(PlannerTest::transfersToANodeThatLeads)
+                .containsExactly(1, 1, 2, 3);
+    }
+
+    private static int transfersToANodeThatLeads(int led) {
+        String[] voters = IntStream.range(0, 60)
+                .mapToObj(shard -> shard < led ? "b a" : "a b")
+                .toArray(String[]::new);
+        return Planner.plan(2, nodes("a b"), shards(voters), AMPLE).steps().size();
+    }
+
+    @Test
     void aLostReplicaThatIsNotBeingRefilledDoesNotKeepItsNodeFromLeadingOthers() {
         List<ShardInfo> shards = new ArrayList<>(shards("a b c", "a b c", "b a c", "b a c"));
         shards.set(3, new ShardInfo(3, List.of("b", "a", "c"), "b", Set.of("c"), Set.of(), null, true));

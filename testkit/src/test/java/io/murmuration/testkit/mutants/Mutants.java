@@ -86,6 +86,7 @@ final class Mutants {
         all.addAll(PendingWorkMutants.handlersAndOperators());
         all.addAll(HoldMutants.all());
         all.addAll(PlacementMutants.moving());
+        all.addAll(PlacementMutants.restarts());
         all.addAll(PlacementMutants.secondProcess());
         all.addAll(ShardMutants.histories());
         all.addAll(ShardMutants.guards());

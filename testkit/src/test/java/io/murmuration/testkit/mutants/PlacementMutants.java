@@ -54,6 +54,24 @@ final class PlacementMutants {
                                 + "#takesOnlyHintsFromAReplicaThatIsNotAVoter"));
     }
 
+    static List<Mutant> restarts() {
+        String restart = "io.murmuration.testkit.sim.shards.NodeRestartTest#";
+        return List.of(
+                Mutant.of("all groups campaign in one order", "placement", "one survivor gets a dead node's shards")
+                        .patch("core/election/LeaderTracker.java", "state.agreedRotation()", "0")
+                        .caughtByUnitTest(restart + "bothSurvivorsTakeShardsOfACrashedNode"),
+                Mutant.of("all groups choose one successor", "placement", "one survivor gets a stopped node's shards")
+                        .patch("core/election/Leadership.java", "Collections.rotate(heard, state.rotation);", "")
+                        .caughtByUnitTest(restart + "bothSurvivorsTakeShardsOfANodeThatShutsDown"),
+                Mutant.of("whole share returned at once", "placement", "a cold node refuses commands in all its shards")
+                        .patch("sharding/plan/Layout.java", "to.arriving++;", "")
+                        .caughtByUnitTest(restart + "aNodeThatReturnsGetsItsShardsOneAtATime"),
+                Mutant.of("catch-up under another leader ignored", "placement", "a busy node refuses commands")
+                        .patch("core/election/RoleTransitions.java", "firstCatchUp.leaderHeard(now);", "")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.shards.ReturningNodeTest"
+                                + "#leadsNoShardWhileItCatchesUpUnderOnlyOneOfTheLeaders"));
+    }
+
     static List<Mutant> secondProcess() {
         return List.of(
                 Mutant.of("second process keeps its empty replica", "placement", "it is added in place of the first")

@@ -55,6 +55,11 @@ public final class Election {
         this.roles = new RoleTransitions(state);
     }
 
+    /** Takes the group's name, which orders equal successors. Called before the first message. */
+    public void orderSuccessorsBy(String group) {
+        state.rotation = group.hashCode();
+    }
+
     /** Shares with the node's other groups which nodes are catching up. Called before the first message. */
     public void shareCatchUps(CatchUps shared) {
         state.catchUps = shared;

@@ -60,6 +60,9 @@ final class ElectionState {
      */
     final LostTime quorumGaps;
 
+    /** Rotates the order of equal successors, so that a node's groups do not all choose the same one. */
+    int rotation;
+
     CatchUps catchUps = new CatchUps();
     Fitness fitness = new Fitness();
     final SlowLeaders longSteps = new SlowLeaders();
@@ -132,9 +135,19 @@ final class ElectionState {
         return members.featureLevel() >= FeatureLevel.BOUNDED_REPLIES;
     }
 
+    /** The rotation that all voters use. Earlier releases campaign in name order, and two orders split the vote. */
+    int agreedRotation() {
+        return members.featureLevel() >= FeatureLevel.BOUNDED_REPLIES ? rotation : 0;
+    }
+
     /** The priority in heartbeat replies. */
     int announcedPriority(long now) {
-        return !isUnfit(now) ? settings.priority() : announcesFitness() ? HeartbeatReply.UNFIT : 0;
+        if (isUnfit(now)) {
+            return announcesFitness() ? HeartbeatReply.UNFIT : 0;
+        }
+        return announcesFitness() && catchUps.includes(self.node(), now)
+                ? HeartbeatReply.CATCHING_UP
+                : settings.priority();
     }
 
     void emit(Effect effect) {

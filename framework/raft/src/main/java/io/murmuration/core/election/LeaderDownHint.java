@@ -9,7 +9,8 @@ import java.util.TreeSet;
  * timer forward, and both exist for liveness. A false hint costs one round of pre-votes, which the others refuse. Not
  * thread-safe.
  *
- * <p>The remaining voters campaign one after another, in name order, to avoid a split vote.
+ * <p>The remaining voters campaign one after another, to avoid a split vote. Each group rotates the order of their
+ * names, so that the groups of a dead node get different leaders.
  */
 final class LeaderDownHint {
     /** Each voter has T divided by this to get elected before the next one campaigns. */
@@ -60,10 +61,10 @@ final class LeaderDownHint {
         outcomeAt = from + timeout / VOTES;
     }
 
-    /** How many voters go first: those whose names sort earlier, except for the one that is down. */
-    static int rank(Members members, String self, String gone) {
+    /** How many voters go first: those before it in the rotated order of names, without the one that is down. */
+    static int rank(Members members, String self, String gone, int rotation) {
         TreeSet<String> before = new TreeSet<>(members.votingNodes());
         before.remove(gone);
-        return before.headSet(self).size();
+        return Math.floorMod(before.headSet(self).size() + (long) rotation, Math.max(1, before.size()));
     }
 }

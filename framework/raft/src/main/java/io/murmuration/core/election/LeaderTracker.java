@@ -84,7 +84,8 @@ final class LeaderTracker {
         leaveQuiescence(now);
         int afterFitVoters =
                 state.campaignsLast(now) ? state.members.votingNodes().size() - 1 : 0;
-        return leaderDown.onHint(afterFitVoters + LeaderDownHint.rank(state.members, state.self.node(), node), now);
+        int rank = LeaderDownHint.rank(state.members, state.self.node(), node, state.agreedRotation());
+        return leaderDown.onHint(afterFitVoters + rank, now);
     }
 
     /** Restarts the election timer from the time when the leader was last heard. */

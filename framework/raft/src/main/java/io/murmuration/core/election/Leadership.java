@@ -11,6 +11,7 @@ import io.murmuration.core.model.Quorum;
 import io.murmuration.core.model.flow.Pipeline;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -386,7 +387,7 @@ final class Leadership {
         reads.confirmed(round, state);
     }
 
-    /** The other voters that were heard within T, with their latest replies. */
+    /** The other voters that were heard within T, with their latest replies. The first of equals succeeds. */
     private Collection<VoterStatus> votersHeard(long now) {
         List<VoterStatus> heard = new ArrayList<>();
         followers.forEach((peer, follower) -> {
@@ -395,6 +396,7 @@ final class Leadership {
                 heard.add(new VoterStatus(peer, said, transfers.standing(peer, said, now)));
             }
         });
+        Collections.rotate(heard, state.rotation);
         return heard;
     }
 

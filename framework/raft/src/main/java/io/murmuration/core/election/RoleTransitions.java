@@ -24,6 +24,7 @@ final class RoleTransitions {
     private final ElectionState state;
     private final LeaderTracker leaderTracker;
     private final VoteHandler voteHandler;
+    private final FirstCatchUp firstCatchUp;
     private final LastContacts contacts = new LastContacts();
     private @Nullable Campaign campaign;
     private @Nullable Leadership leadership;
@@ -35,6 +36,7 @@ final class RoleTransitions {
 
     RoleTransitions(ElectionState state) {
         this.state = state;
+        this.firstCatchUp = new FirstCatchUp(state);
         this.leaderTracker = new LeaderTracker(state);
         this.voteHandler = new VoteHandler(state, leaderTracker, () -> leadership != null);
     }
@@ -276,6 +278,7 @@ final class RoleTransitions {
         leaderTracker.quiesce(from, heartbeat, now);
         hear(from.node(), now);
         state.leaderSaid(from, heartbeat.slow(), now);
+        firstCatchUp.leaderHeard(now);
         leaderTracker.answer(from, heartbeat, now);
         state.probeHealth(now);
     }

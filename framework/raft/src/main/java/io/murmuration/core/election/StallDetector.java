@@ -225,6 +225,10 @@ final class StallDetector {
         majority.since = now;
     }
 
+    boolean logHasAnswered() {
+        return log.answered;
+    }
+
     EntryId last() {
         return last;
     }

@@ -154,7 +154,7 @@ final class TransferCoordinator {
         } else if (said.isUnfit() || yielding.contains(voter)) {
             return Standing.UNFIT;
         }
-        return state.catchUps.includes(voter.node(), now) ? Standing.CATCHING_UP_ELSEWHERE : Standing.FIT;
+        return catchesUp(voter, said, now) ? Standing.CATCHING_UP_ELSEWHERE : Standing.FIT;
     }
 
     /** The best voter that is known to be fit. Slow leaders would rotate if voters could not say that they are not. */
@@ -223,8 +223,12 @@ final class TransferCoordinator {
 
     /** A request that names an unfit voter is obeyed, because its sender may know that the cause has ended. */
     private boolean isCaughtUp(VoterStatus voter, long now) {
-        return voter.standing() != Standing.BEHIND
-                && !state.catchUps.includes(voter.peer().node(), now);
+        return voter.standing() != Standing.BEHIND && !catchesUp(voter.peer(), voter.said(), now);
+    }
+
+    /** Whether a voter's node is catching up in a group that this node leads, or says so about any other. */
+    private boolean catchesUp(Peer voter, HeartbeatReply said, long now) {
+        return said.priority() == HeartbeatReply.CATCHING_UP || state.catchUps.includes(voter.node(), now);
     }
 
     private HandOverStep refusal(@Nullable String to, List<VoterStatus> named) {

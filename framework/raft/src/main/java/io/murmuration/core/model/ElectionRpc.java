@@ -84,7 +84,7 @@ public sealed interface ElectionRpc extends Rpc {
      * @param healthy whether the responder may be chosen as leader: its Log, disk and Machine make progress, and it is
      *     not shutting down
      * @param priority the responder's preference for leadership among healthy voters ({@code murmuration.priority}), or
-     *     {@link #UNFIT}
+     *     {@link #UNFIT} or {@link #CATCHING_UP}
      * @param dozes whether the responder is quiescent, and so treats messages from the leader's node as heartbeats
      */
     record HeartbeatReply(
@@ -92,6 +92,9 @@ public sealed interface ElectionRpc extends Rpc {
             implements ElectionRpc {
         /** The priority of a node that should lead only if no other can. It is sent from feature level 8. */
         public static final int UNFIT = -1;
+
+        /** The priority of a node on which a replica is catching up after its start. It is sent from level 8. */
+        public static final int CATCHING_UP = -2;
 
         /** {@return whether the responder should lead only if no other voter can} */
         public boolean isUnfit() {

@@ -18,6 +18,7 @@ import io.murmuration.core.model.ElectionRpc.PreVoteReply;
 import io.murmuration.core.model.ElectionRpc.RequestVote;
 import io.murmuration.core.model.ElectionRpc.VoteReply;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import java.time.Duration;
@@ -70,13 +71,35 @@ final class LeaderDownHintTest {
     }
 
     @Test
+    void theGroupsNameRotatesTheOrderOnceNoEarlierReleaseCanVote() {
+        Rig mixed = Rig.following(SECOND.withFeatureLevel(FeatureLevel.BOUNDED_REPLIES - 1), 3, END);
+        Rig upgraded = Rig.following(SECOND.withFeatureLevel(FeatureLevel.BOUNDED_REPLIES), 3, END);
+        mixed.election.orderSuccessorsBy("1");
+        upgraded.election.orderSuccessorsBy("1");
+
+        assertThat(gone(mixed, "n2")).isEmpty();
+        assertThat(said(gone(upgraded, "n2"))).contains(new PreVote(4, END));
+    }
+
+    @Test
+    void everyRotationGivesEachSurvivorATurnOfItsOwn() {
+        Members four = Members.voting(List.of(N1, N2, N3, N4));
+
+        for (int rotation : new int[] {Integer.MIN_VALUE, -1, 1, 2, Integer.MAX_VALUE}) {
+            assertThat(List.of("n1", "n3", "n4"))
+                    .extracting(node -> LeaderDownHint.rank(four, node, "n2", rotation))
+                    .containsExactlyInAnyOrder(0, 1, 2);
+        }
+    }
+
+    @Test
     void rankCountsOnlyVotersAndSkipsTheDeadLeader() {
         Members five = new Members(List.of(N1, N2, N3, N4), List.of(), List.of(N0));
 
-        assertThat(LeaderDownHint.rank(five, "n1", "n2")).isZero();
-        assertThat(LeaderDownHint.rank(five, "n3", "n2")).isEqualTo(1);
-        assertThat(LeaderDownHint.rank(five, "n4", "n2")).isEqualTo(2);
-        assertThat(LeaderDownHint.rank(five, "n4", "n0")).isEqualTo(3);
+        assertThat(LeaderDownHint.rank(five, "n1", "n2", 0)).isZero();
+        assertThat(LeaderDownHint.rank(five, "n3", "n2", 0)).isEqualTo(1);
+        assertThat(LeaderDownHint.rank(five, "n4", "n2", 0)).isEqualTo(2);
+        assertThat(LeaderDownHint.rank(five, "n4", "n0", 0)).isEqualTo(3);
     }
 
     @Test

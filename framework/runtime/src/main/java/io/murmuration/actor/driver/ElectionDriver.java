@@ -84,6 +84,7 @@ public final class ElectionDriver implements Effect.Port {
         this.replies = new ReplySender(replica, host);
         this.detector = detector;
         this.timer = new WakeTimer(host, timeout);
+        core.orderSuccessorsBy(replica.group());
     }
 
     /** Counts the work of Log and Machine as a sign of health, even while their probes wait. */

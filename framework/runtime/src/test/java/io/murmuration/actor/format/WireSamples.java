@@ -237,6 +237,9 @@ public final class WireSamples {
         bodies.put(
                 "HeartbeatReply unfit",
                 new ElectionRpc.HeartbeatReply(4, 1000, last, 16, true, ElectionRpc.HeartbeatReply.UNFIT));
+        bodies.put(
+                "HeartbeatReply catching up",
+                new ElectionRpc.HeartbeatReply(4, 1000, last, 16, true, ElectionRpc.HeartbeatReply.CATCHING_UP));
         bodies.put("CampaignNow", new ElectionRpc.CampaignNow(4, 1000));
         bodies.put("AppendEntries of every payload", new LogRpc.AppendEntries(3, 9, last, baseEntries(), 15));
         bodies.put("AppendEntries of level 3", new LogRpc.AppendEntries(3, 9, last, managedEntries(), 15));

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,16 @@ final class ReturningNodeTest {
 
     @Test
     void leadsNoShardUntilItHasCaughtUpInAll() {
+        // The balancer tries to move each node's first shard, which is a fast one.
+        catchUpIn(() -> List.of(ledBy(nodes.get(0)).get(2), ledBy(nodes.get(1)).get(2)));
+    }
+
+    @Test
+    void leadsNoShardWhileItCatchesUpUnderOnlyOneOfTheLeaders() {
+        catchUpIn(() -> ledBy(nodes.get(1)).subList(1, 3));
+    }
+
+    private void catchUpIn(Supplier<List<Integer>> slowShards) {
         simulation.engine().calm();
         simulation.profile().limits = NodeLimits.WIDE; // No snapshot shortens the catch-up.
         nodes.forEach(node -> node.release = TracedService.of(SERVICE, SERVICE.machine(), Map.of()));
@@ -53,9 +64,7 @@ final class ReturningNodeTest {
         SimProcess returning = nodes.get(2);
         returning.crash(0);
         pass(30);
-        // The balancer tries to move each node's first shard, which is a fast one.
-        List<Integer> slow =
-                List.of(ledBy(nodes.get(0)).get(2), ledBy(nodes.get(1)).get(2));
+        List<Integer> slow = slowShards.get();
         slow.forEach(this::write);
         slow.forEach(shard -> simulation.groups().get(shard + 1).setWorkNanos(T.toNanos() / 250));
 

@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Records which other nodes are catching up in the groups that this node leads. An entry expires unless one of them
- * renews it, so no leader has to withdraw it. Thread-safe.
+ * Records which nodes are catching up: others in the groups that this node leads, and this one in any group. An entry
+ * expires unless a group renews it, so none has to withdraw it. Thread-safe.
  */
 public final class CatchUps {
     private final Map<String, Long> expiries = new HashMap<>();
