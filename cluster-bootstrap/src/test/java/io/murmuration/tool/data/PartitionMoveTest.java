@@ -31,6 +31,7 @@ final class PartitionMoveTest extends DataFiles {
     private static final Map<String, Application> RELEASES = Map.of(
             "none", start(Tenants.machine(Partitions.NONE, false)),
             "/", start(Tenants.machine(Partitions.at('/'), true)),
+            "scoped", start(Tenants.machine(Partitions.at('/'), true, true)),
             ":", start(Tenants.machine(Partitions.at(':'), true)),
             "calls", start(Group.of("purses", Tenants.machine(Partitions.NONE, true))));
     private static final List<Pay> PAYMENTS = IntStream.range(0, 8)
@@ -103,6 +104,42 @@ final class PartitionMoveTest extends DataFiles {
                         .isEqualTo(31L);
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "scoped,scoped,5,false",
+        "scoped,scoped,2,true",
+        "scoped,/,5,true",
+        "/,scoped,5,false",
+        "scoped,:,3,false"
+    })
+    void pendingEffectsKeepTheirKeysWhetherOrNotTheyAreScoped(String from, String to, int shards, boolean asJson)
+            throws IOException {
+        Application target = RELEASES.get(to);
+        FoldedService old = paid(empty(RELEASES.get(from), 3), true);
+        old.deliver(old.shardOf(PAYMENTS.get(0).to()), random, true);
+        List<String> keys = effectKeys(old);
+        assertThat(keys).hasSize(PAYMENTS.size()).anyMatch(key -> key.contains("answer/"));
+        assertThat(keys).allMatch(key -> key.contains("//") == from.equals("scoped"));
+
+        FoldedService moved = empty(target, shards);
+        Path backup = old.backUp(next());
+        moved = moved.restore(
+                asJson
+                        ? importAs(target, export(RELEASES.get(from), backup), moved.layout)
+                        : move(target, backup, moved.layout, false));
+
+        assertThat(effectKeys(moved)).isEqualTo(keys);
+        assertThat(settled(moved)).isEqualTo(settled(paid(empty(target, shards), true)));
+    }
+
+    private static List<String> effectKeys(FoldedService service) {
+        return service.shards.stream()
+                .flatMap(shard -> shard.managed().effects.copy().stream())
+                .map(effect -> effect.key())
+                .sorted()
+                .toList();
     }
 
     @Test

@@ -33,6 +33,10 @@ public final class Tenants {
     private Tenants() {}
 
     public static StateMachine<Entities<Account>> machine(Partitions rule, boolean calls) {
+        return machine(rule, calls, false);
+    }
+
+    static StateMachine<Entities<Account>> machine(Partitions rule, boolean calls, boolean scopes) {
         var builder = Entities.startingFrom(new Account(0, 0), Change.class, Change::id)
                 .table(HISTORY)
                 .on(Add.class, (account, add, meta) -> plus(account, add.cents()))
@@ -57,6 +61,9 @@ public final class Tenants {
             builder.partitionedAt(rule.separator())
                     .index(Index.of("cents", Account.class, Account::cents).perPartition())
                     .index(HISTORY.index("before", Account::cents).perPartition());
+        }
+        if (scopes) {
+            builder.scopingEffectKeys();
         }
         return (calls ? builder.calling(Deposit.class) : builder).build(Show.class);
     }
