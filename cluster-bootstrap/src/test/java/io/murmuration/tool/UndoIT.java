@@ -1,0 +1,378 @@
+package io.murmuration.tool;
+
+import static io.murmuration.tool.AdminNodes.LONG;
+import static io.murmuration.tool.AdminNodes.result;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmuration.Delivery;
+import io.murmuration.Group;
+import io.murmuration.GroupClient;
+import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.data.archive.Archive;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Follows what {@code murmuration undo} prints, while subscriptions charge a receiver that no restore undoes. */
+@Tag("slow")
+@Tag("parallel")
+final class UndoIT {
+    private static final List<String> CUSTOMERS = List.of("ann", "bob", "cy", "dee");
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+
+    record Plan(int periods, int price) {}
+
+    sealed interface Change {
+        String id();
+    }
+
+    record Subscribe(String id) implements Change, Command<Void> {}
+
+    record Renew(String id) implements Change, Command<Void> {}
+
+    record SetPrice(String id, int price) implements Change, Command<Void> {}
+
+    record Price(String id) implements Query<Integer> {}
+
+    record Charge(String id, int period) {}
+
+    @TempDir
+    private Path root;
+
+    /** The receiver ignores an id that it has seen. */
+    private final Map<UUID, Charge> charged = new ConcurrentHashMap<>();
+
+    private final List<AutoCloseable> cleanup = new ArrayList<>();
+    private AdminNodes nodes;
+    private String members;
+    private boolean sharded;
+    private ArchiveFollower follower;
+
+    private static StateMachine<Entities<Plan>> machine() {
+        return Entities.startingFrom(new Plan(0, 1), Change.class, Change::id)
+                .on(Subscribe.class, (plan, it, meta) -> Applied.of(plan).schedule("renew", PERIOD, new Renew(it.id())))
+                .on(
+                        Renew.class,
+                        (plan, it, meta) -> Applied.of(new Plan(plan.periods() + 1, plan.price()))
+                                .emit(it.id(), new Charge(it.id(), plan.periods() + 1))
+                                .schedule("renew", PERIOD, it))
+                .on(SetPrice.class, (plan, it, meta) -> Applied.of(new Plan(plan.periods(), it.price())))
+                .answering(Price.class, Price::id, (plan, query) -> plan.price())
+                .emitting(Charge.class)
+                .build();
+    }
+
+    @AfterEach
+    void stopAll() throws Exception {
+        for (int at = cleanup.size() - 1; at >= 0; at--) {
+            cleanup.get(at).close();
+        }
+    }
+
+    @ParameterizedTest(name = "sharded: {0}")
+    @ValueSource(booleans = {true, false})
+    void threeNodesGoBackWithEightCommandsAndChargeEachPeriodOnce(boolean sharded) throws Exception {
+        makeAMistake("n1,n2,n3", sharded);
+
+        String until = timeOfMistake();
+        String printed = undo(until, "--data-dir", root.resolve("Ann's new {node}"))
+                .exits(0)
+                .out();
+        int commands = 2;
+        int lastOldPeriod = periodsOf("ann").size();
+        int chargedBefore = charged.size();
+        stopNodes();
+        List<String> restores = linesOf(printed, "murmuration restore ");
+        for (String line : restores) {
+            assertThat(run(line).out()).contains("stored hold").doesNotContain("--hold");
+            commands++;
+        }
+        GroupClient shop =
+                start(node -> words(linesOf(printed, node + ": ").get(0).substring(4)));
+        assertThat(result(shop.query(new Price("eve"), LONG))).isEqualTo(2);
+        for (String line : linesOf(printed, "murmuration ")) {
+            if (!restores.contains(line)) {
+                assertThat(charged).hasSize(chargedBefore);
+                run(line);
+                commands++;
+            }
+        }
+
+        assertThat(commands).isLessThanOrEqualTo(8);
+        assertThat(restores).hasSize(3).allMatch(line -> line.endsWith("--zones n1=z1,n2=z2,n3=z3") == sharded);
+        decide();
+        assertEachPeriodOnce(lastOldPeriod + 3);
+        assertThat(undo(until).exits(2).err()).contains("this undo may be complete");
+        assertThat(isHeld()).isFalse();
+
+        stopNodes();
+        String gone = undo(until, "--data-dir", root.resolve("Ann's new {node}"))
+                .exits(0)
+                .out();
+        assertThat(linesOf(gone, "murmuration restore ")).isEqualTo(restores);
+    }
+
+    @Test
+    void nothingIsHeldUnlessTheTimeAndTheServiceAreTheArchives() throws Exception {
+        makeAMistake("n1", false);
+        String until = timeOfMistake();
+
+        assertThat(undo("2001-01-01T00:00:00Z").exits(2).err()).contains("before the oldest restorable time");
+        Files.writeString(backup(), "something else");
+        assertThat(undo(until).exits(2).err()).contains("does not exist yet");
+        Files.delete(backup());
+        follower.stop();
+        Path base = Archive.read(archive(), line -> {}).bases().get(0).file(0);
+        byte[] intact = Files.readAllBytes(base);
+        byte[] damaged = intact.clone();
+        damaged[damaged.length - 1] ^= 1;
+        Files.write(base, damaged);
+        assertThat(undo(until).exits(2).err()).contains("is corrupt");
+        assertThat(isHeld()).isFalse();
+
+        Files.write(base, intact);
+        stopNodes();
+        start(node -> List.of("--data-dir", root.resolve("other").toString()));
+        assertThat(undo(until, "--json").exits(2).json().path("code").asText()).isEqualTo("other_service");
+        assertThat(isHeld()).isFalse();
+        assertThat(backup()).doesNotExist();
+    }
+
+    @Test
+    void anUndoWithoutAnArchiverStopsAndCanBeAbandonedOrRepeated() throws Exception {
+        makeAMistake("n1", false);
+        String until = timeOfMistake();
+        follower.stop();
+
+        String error = undo(until, "--timeout=8s").exits(1).err().strip();
+
+        assertThat(error).contains("Check that murmuration backup --follow is running", "--offline");
+        assertThat(backup()).doesNotExist();
+        assertThat(isHeld()).isTrue();
+        run(error.substring(error.lastIndexOf("murmuration release")));
+        assertEachPeriodOnce(periodsOf("ann").size() + 2);
+
+        JsonNode offline = undo(until, "--offline", "--json").exits(0).json();
+        assertThat(offline.path("warnings").toString()).contains("was not contacted");
+        assertThat(offline.path("held").asBoolean()).isTrue();
+        assertThat(isHeld()).isFalse();
+
+        follow();
+        JsonNode repeated = undo(until, "--json").exits(0).json();
+        assertThat(repeated.path("warnings")).singleElement().asString().contains("replaces the backup");
+        assertThat(repeated.at("/oldService/held").asBoolean()).isTrue();
+        assertThat(Files.readString(root.resolve("before.effects.jsonl")))
+                .contains("{\"id\":\"ann\",\"period\":" + periodsOf("ann").size() + "}");
+    }
+
+    @Test
+    void belowLevel8ThePrintedStepsUseTheSetting() throws Exception {
+        makeAMistake("n1", false, "-Dmurmuration.feature-level-max=7");
+
+        CommandRun undo = undo(timeOfMistake()).exits(0);
+
+        assertThat(undo.err()).contains("restart them with the option");
+        assertThat(undo.out()).doesNotContain("murmuration release");
+        stopNodes();
+        int chargedBefore = charged.size();
+        assertThat(run(linesOf(undo.out(), "murmuration restore ").get(0)).out())
+                .contains("--hold");
+        start(node -> words(linesOf(undo.out(), "n1: ").get(0).substring(4) + " -Dmurmuration.feature-level-max=7"));
+        String timers = linesOf(undo.out(), "murmuration timers").get(0);
+        await().atMost(LONG).until(() -> run(timers).out().contains("parked"));
+        assertThat(charged).hasSize(chargedBefore);
+    }
+
+    @Test
+    void theStepsOfRestoreUntilChargeEachPeriodOnceToo() throws Exception {
+        makeAMistake("n1", false);
+        nodes.run(members, "hold --confirm shop").exits(0);
+        follower.awaitNow();
+        int lastOldPeriod = periodsOf("ann").size();
+        stopNodes();
+
+        String printed = CommandRun.of("restore", archive(), "--until", timeOfMistake(), "--out", backup())
+                .exits(0)
+                .out()
+                .replace("--url URL", "--url " + nodes.url(members) + " --token-file " + nodes.tokenFile());
+
+        run(linesOf(printed, "murmuration restore ").get(0));
+        List<String> options = words(linesOf(printed, "n1: ").get(0).substring(4));
+        start(node -> options);
+        await().atMost(LONG)
+                .until(() ->
+                        run(linesOf(printed, "murmuration timers").get(0)).out().contains("parked"));
+        run(linesOf(printed, "murmuration release").get(0));
+        stopNodes();
+        start(node -> options.subList(0, options.indexOf("--hold")));
+        decide();
+        assertEachPeriodOnce(lastOldPeriod + 3);
+    }
+
+    /** Sets a wrong price, after which each subscription is charged several times. */
+    private void makeAMistake(String members, boolean sharded, String... options) throws Exception {
+        this.members = members;
+        this.sharded = sharded;
+        nodes = new AdminNodes(root, members);
+        cleanup.add(nodes);
+        GroupClient shop = start(node -> List.of(options));
+        follow();
+        CUSTOMERS.forEach(id -> result(shop.ask(new Subscribe(id), LONG)));
+        result(shop.ask(new SetPrice("eve", 2), LONG));
+        follower.awaitNow();
+        result(shop.ask(new SetPrice("eve", 666), LONG));
+        assertEachPeriodOnce(periodsOf("ann").size() + 3);
+        follower.awaitNow();
+    }
+
+    /** Rarely, a charge is emitted just before the hold. Its outcome is unknown, so the operator asks the receiver. */
+    private void decide() throws IOException {
+        boolean any = false;
+        for (String line : Files.readAllLines(root.resolve("before.effects.jsonl"))) {
+            JsonNode effect = new ObjectMapper().readTree(line);
+            if (effect.path("advice").asText().equals("decide")) {
+                assertThat(charged)
+                        .doesNotContainKey(UUID.fromString(effect.path("id").asText()));
+                any = true;
+            }
+        }
+        if (any) {
+            nodes.run(members, "effects retry --all --confirm shop", sharded ? "--service" : "--group", "shop")
+                    .exits(0);
+        }
+    }
+
+    private void follow() {
+        ArchiveFollower started = new ArchiveFollower(nodes, members, archive());
+        cleanup.add(started::stop);
+        follower = started;
+        started.awaitNow();
+    }
+
+    private GroupClient start(Function<String, List<String>> options) {
+        List<GroupClient> clients = new ArrayList<>();
+        for (String name : members.split(",", -1)) {
+            List<String> all = new ArrayList<>(List.of(nodes.seedOption(), "--zone", name.replace('n', 'z')));
+            all.addAll(options.apply(name));
+            MurmurationNode node = nodes.start(name, all.toArray(String[]::new));
+            clients.add(
+                    sharded
+                            ? node.start(ShardedGroup.of("shop", machine(), new ShardSettings(2, 3))
+                                    .handling(Charge.class, this::charge))
+                            : node.start(Group.of("shop", machine()).handling(Charge.class, this::charge)));
+        }
+        if (sharded) {
+            nodes.run(members, "shards --wait --timeout=2m").exits(0);
+        }
+        clients.forEach(client -> result(client.query(new Price("eve"), LONG)));
+        return clients.get(0);
+    }
+
+    private void stopNodes() {
+        List.of(members.split(",", -1)).forEach(nodes::stop);
+    }
+
+    private CompletionStage<Void> charge(Charge charge, Delivery delivery) {
+        charged.put(delivery.id(), charge);
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private List<Integer> periodsOf(String id) {
+        return charged.values().stream()
+                .filter(charge -> charge.id().equals(id))
+                .map(Charge::period)
+                .sorted()
+                .toList();
+    }
+
+    private void assertEachPeriodOnce(int until) {
+        for (String id : CUSTOMERS) {
+            List<Integer> periods =
+                    await().atMost(LONG.multipliedBy(3)).until(() -> periodsOf(id), all -> all.contains(until));
+            assertThat(periods)
+                    .isEqualTo(IntStream.rangeClosed(1, periods.size()).boxed().toList());
+        }
+    }
+
+    private boolean isHeld() {
+        return nodes.run(members, "explain --json")
+                .json()
+                .findValuesAsText("kind")
+                .contains("HELD");
+    }
+
+    private String timeOfMistake() {
+        JsonNode changes = CommandRun.of("entity", "history", "eve", "--archive", archive(), "--json")
+                .exits(0)
+                .json()
+                .path("changes");
+        return changes.get(1).path("restoreUntil").asText();
+    }
+
+    private CommandRun undo(String until, Object... more) {
+        List<Object> all = new ArrayList<>(List.of(archive(), "--until", until, "--out", backup()));
+        all.addAll(List.of(more));
+        return nodes.run(members, "undo", all.toArray());
+    }
+
+    /** The lines of the numbered steps that begin with a text. */
+    private static List<String> linesOf(String printed, String beginning) {
+        return printed.lines()
+                .dropWhile(line -> !line.equals("Next steps:"))
+                .takeWhile(line -> !line.isEmpty())
+                .map(String::strip)
+                .filter(line -> line.startsWith(beginning))
+                .toList();
+    }
+
+    private static CommandRun run(String line) {
+        return CommandRun.of(words(line).stream().skip(1).toArray()).exits(0);
+    }
+
+    /** Lets a shell split a line. */
+    private static List<String> words(String line) {
+        try {
+            Process shell = new ProcessBuilder("sh", "-c", "printf '%s\\n' " + line).start();
+            return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
+        } catch (IOException failure) {
+            throw new AssertionError(failure);
+        }
+    }
+
+    private Path archive() {
+        return root.resolve("archive");
+    }
+
+    private Path backup() {
+        return root.resolve("before");
+    }
+}
