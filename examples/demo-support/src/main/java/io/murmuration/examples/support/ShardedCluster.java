@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -111,16 +113,25 @@ public final class ShardedCluster implements AutoCloseable {
         }
     }
 
-    /** Follows {@link #deleteData}. Restores each node from a backup, and starts the nodes and a new client. */
-    public void restore(Path backup, IntFunction<List<String>> jvmOptions) {
-        String members = "--members=" + String.join(",", cluster.members());
-        cluster.nodes().stream()
-                .map(node -> beginTool(
-                        "restore", backup.toString(), "--data-dir=" + node.folder(), "--node=" + node.name(), members))
-                .toList()
-                .forEach(ShardedCluster::awaitSuccess);
-        start(node -> Stream.concat(jvmOptions.apply(node).stream(), Stream.of("-Dmurmuration.bootstrap-mode=never"))
-                .toList());
+    /**
+     * Starts the restored nodes and a new client.
+     *
+     * @param printed the options that {@code murmuration undo} has printed for each node: its own data directory, and
+     *     then system properties
+     */
+    public void startRestored(Map<String, List<String>> printed, IntFunction<List<String>> jvmOptions) {
+        start(index -> {
+            JvmNode node = cluster.nodes().get(index);
+            List<String> options = printed.getOrDefault(node.name(), List.of());
+            if (Collections.indexOfSubList(
+                            options, List.of("--data-dir", node.folder().toString()))
+                    != 0) {
+                throw new IllegalStateException(node.name() + " cannot be started with " + options + ".");
+            }
+            return Stream.concat(
+                            jvmOptions.apply(index).stream(), options.stream().skip(2))
+                    .toList();
+        });
     }
 
     /** Starts a {@code murmuration} command in its own JVM, with 256 MB of heap. */

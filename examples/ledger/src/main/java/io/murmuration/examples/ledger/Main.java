@@ -18,7 +18,7 @@ public final class Main {
             Usage:
               ledger demo [--operations N]   Runs three nodes, kills a leader, and checks N operations (3000).
                           [--plant-bug]      Plants one bug for each of the three checks, so that all must fail.
-              ledger demo --undo             Deploys a release that corrupts balances, and restores the time before it.
+              ledger demo --undo             Deploys a release that corrupts balances, and undoes it.
                           [--operations N]
               ledger issuer [--port N]       Gives out tokens for trials on 127.0.0.1 (8090) until Ctrl-C.
               ledger node OPTIONS            Runs one node with the HTTP API until Ctrl-C.

@@ -57,12 +57,16 @@ final class LedgerDemoIT {
                         "Deployed the bad release on n3",
                         "finds no gap",
                         "/fees, which got 2",
-                        "Deleted every data directory",
                         "stops at index",
+                        "Deleted every data directory",
+                        "$ murmuration restore",
+                        "$ murmuration timers",
+                        "$ murmuration release",
                         "match the model",
                         "return their first result",
                         "apply again",
                         "match the model",
+                        "charged exactly once",
                         "OK: ");
     }
 

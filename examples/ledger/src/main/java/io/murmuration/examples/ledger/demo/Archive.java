@@ -119,11 +119,16 @@ final class Archive {
         return history.required("changes");
     }
 
-    /** Writes the backup of a time, and returns where each shard has stopped. */
-    JsonNode restore(Instant until, Path backup) {
-        return succeeded(cluster.beginTool(
-                        "restore", directory.toString(), "--until=" + until, "--out=" + backup, "--json"))
-                .required("groups");
+    /** Runs {@code murmuration undo}, for nodes that will keep the paths of their data directories. */
+    PrintedSteps undo(Instant until, Path backup) {
+        JvmNode command = cluster.beginRemote(
+                "undo",
+                directory.toString(),
+                "--until=" + until,
+                "--out=" + backup,
+                "--data-dir=" + directory.resolveSibling("{node}"));
+        ShardedCluster.awaitSuccess(command);
+        return new PrintedSteps(command.printed());
     }
 
     private static JsonNode succeeded(JvmNode command) {

@@ -1,7 +1,6 @@
 package io.murmuration.examples.ledger.demo;
 
 import io.murmuration.examples.ledger.HalfTransfer;
-import io.murmuration.examples.ledger.Ledger;
 import io.murmuration.examples.ledger.Tenant;
 import io.murmuration.examples.ledger.Tenant.Transfer;
 import io.murmuration.machine.Applied;
@@ -11,8 +10,7 @@ import io.murmuration.sharding.ShardedGroup;
 
 /** A release of the ledger that credits each fee twice. Its replies and events look right. */
 final class BadRelease {
-    static final ShardedGroup<?> SERVICE =
-            Ledger.service().withMachine(Ledger.machine(BadRelease::transfer)).onRole("ledger");
+    static final ShardedGroup<?> SERVICE = DemoNode.service(BadRelease::transfer);
 
     private BadRelease() {}
 

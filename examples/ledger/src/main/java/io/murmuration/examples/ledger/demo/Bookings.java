@@ -2,7 +2,6 @@ package io.murmuration.examples.ledger.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,16 +34,13 @@ final class Bookings {
         }
     }
 
-    /** Takes the stops that {@code restore --until} has printed. Throws if they keep a credit without its debit. */
-    Kept within(JsonNode stops) {
-        Map<String, Long> last = new HashMap<>();
-        stops.forEach(stop ->
-                last.put(stop.required("group").asText(), stop.required("index").asLong()));
+    /** Takes the last index of each shard. Throws if they keep a credit without its debit. */
+    Kept within(Map<String, Long> stops) {
         Set<String> ids = new HashSet<>();
         Set<String> stepsBefore = new HashSet<>();
         Set<String> stepsAfter = new HashSet<>();
         for (Booking booking : all) {
-            Long end = last.get(booking.group());
+            Long end = stops.get(booking.group());
             if (end == null) {
                 throw new IllegalStateException("The cut lacks " + booking.group() + ": " + stops);
             }

@@ -4,18 +4,33 @@ import io.murmuration.GroupClient;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.examples.ledger.Ledger;
 import io.murmuration.examples.ledger.LedgerApi;
+import io.murmuration.examples.ledger.Tenant;
+import io.murmuration.examples.ledger.Tenant.Transfer;
 import io.murmuration.examples.ledger.auth.Tokens;
+import io.murmuration.examples.ledger.demo.Subscription.Charge;
 import io.murmuration.http.HttpApi;
+import io.murmuration.machine.Rows;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.jvm.JvmChild;
 
 /** Runs a node of the ledger until the demo exits. */
 final class DemoNode {
-    static final ShardedGroup<?> SERVICE = Ledger.service().onRole("ledger");
+    static final ShardedGroup<?> SERVICE = service(Tenant::transfer);
     static final String UNSCOPED = "demo.unscoped";
     static final String BAD_RELEASE = "demo.bad-release";
 
     private DemoNode() {}
+
+    /** The ledger, with a subscription for each tenant. */
+    static ShardedGroup<?> service(Rows.Fold<Tenant, Transfer, String> transfer) {
+        var machine = Ledger.builder(transfer)
+                .kind("subscriptions", Subscription.kind())
+                .emitting(Charge.class)
+                .build();
+        return Ledger.service(machine, 3)
+                .handling(Charge.class, CardProvider::send)
+                .onRole("ledger");
+    }
 
     public static void main(String[] arguments) {
         JvmChild.endWithParent();
