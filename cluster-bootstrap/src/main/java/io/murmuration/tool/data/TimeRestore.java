@@ -33,8 +33,8 @@ public final class TimeRestore {
     @Option(
             names = "--out",
             paramLabel = "PATH",
-            description = "With --until, the backup to write. It must be new. The effects that were delivered"
-                    + " after the time are listed in PATH" + EFFECTS_SUFFIX + ".")
+            description = "With --until, the backup to write. It must be new. The effects that may have been"
+                    + " delivered after the time are listed in PATH" + EFFECTS_SUFFIX + ".")
     private @Nullable Path out;
 
     @Option(
@@ -191,8 +191,8 @@ public final class TimeRestore {
             reader.archive.problems().forEach(each -> warnings.add("The archive is damaged or incomplete: " + each));
             if (effects.count(Origin.DISCARDED) > 0) {
                 warnings.add("Timers and effects that an operator has discarded after the time can be pending again: "
-                        + effects.count(Origin.DISCARDED) + ". The list of effects has them. Start the nodes with"
-                        + " --hold timers,effects, and discard them again.");
+                        + effects.count(Origin.DISCARDED) + ". The list of effects has them. Before you release the"
+                        + " held work, discard them again.");
             }
             reader.archive.timelines().stream()
                     .filter(later -> later.id().compareTo(listed.timeline().id()) > 0)
