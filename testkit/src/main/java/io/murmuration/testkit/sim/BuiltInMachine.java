@@ -53,11 +53,12 @@ enum BuiltInMachine {
     PASSING_PEAK,
     /** Compares a tenant's outcomes with and without tenants that exhaust a shared limit. */
     QUIET_TENANT,
-    /** Any other but {@link #ARCHIVE}, chosen by the seed. Every third seed is sharded. */
+    /** Any other, chosen by the seed. Every third seed is sharded. */
     ALL;
 
     private static final double FLOW_SHARE = 0.05;
     private static final double TENANCY_SHARE = 0.05;
+    private static final double ARCHIVE_SHARE = 0.05;
 
     /** A quarter of the seeds of {@link #ALL} run the ledger, and half of the others the dice. */
     BuiltInMachine ofSeed(long seed) {
@@ -99,6 +100,14 @@ enum BuiltInMachine {
                 || (this == ALL
                         && flowCheck(seed) == null
                         && SimRandom.named(seed, "tenancy check").chance(TENANCY_SHARE));
+    }
+
+    /** Whether a seed of {@link #ALL} runs {@link #ARCHIVE}, unless an option sets a part of the cluster. */
+    boolean drawsArchive(long seed) {
+        return this == ALL
+                && flowCheck(seed) == null
+                && !comparesTenants(seed)
+                && SimRandom.named(seed, "archive check").chance(ARCHIVE_SHARE);
     }
 
     boolean isSharded() {

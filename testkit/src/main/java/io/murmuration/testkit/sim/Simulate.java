@@ -145,7 +145,8 @@ final class Simulate implements Callable<Integer> {
         var unused = configured(
                 machine.isSharded()
                         ? SimulatedCluster.of(new Accounts(1).service())
-                        : SimulatedCluster.of(Registers.machine()));
+                        : SimulatedCluster.of(Registers.machine()),
+                machine);
         if (machine == BuiltInMachine.ALL && groups != null) {
             throw new ParameterException(spec.commandLine(), "--groups does not apply to the sharded seeds of ALL.");
         }
@@ -177,7 +178,7 @@ final class Simulate implements Callable<Integer> {
         return many(Long.parseLong(ends[0]), Long.parseLong(ends[1]));
     }
 
-    private SimulatedCluster<?> configured(SimulatedCluster<?> plain) {
+    private SimulatedCluster<?> configured(SimulatedCluster<?> plain, BuiltInMachine running) {
         try {
             SimulatedCluster<?> cluster = (seconds == null ? plain : plain.lasting(Duration.ofSeconds(seconds)))
                     .callers(callers)
@@ -185,7 +186,7 @@ final class Simulate implements Callable<Integer> {
                     .syncDelay(Duration.ofMillis(syncDelayMillis))
                     .faults((quiet ? List.<Fault>of() : List.copyOf(faults)).toArray(Fault[]::new));
             cluster = nodes == null ? cluster : cluster.nodes(nodes);
-            cluster = machine == BuiltInMachine.ARCHIVE ? cluster.archiving(archive) : cluster;
+            cluster = running == BuiltInMachine.ARCHIVE ? cluster.archiving(archive) : cluster;
             return groups == null ? cluster : cluster.groups(groups);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
@@ -247,8 +248,10 @@ final class Simulate implements Callable<Integer> {
         if (seedChoosesAll() && machine.comparesTenants(chosen)) {
             return Report.of(chosen, new QuietTenantRun(chosen).run(listener, tenancy));
         }
-        return machine.run(
-                chosen, cluster -> observed.apply(configured(listener == null ? cluster : cluster.trace(listener))));
+        BuiltInMachine running = seedChoosesAll() && machine.drawsArchive(chosen) ? BuiltInMachine.ARCHIVE : machine;
+        return running.run(
+                chosen,
+                cluster -> observed.apply(configured(listener == null ? cluster : cluster.trace(listener), running)));
     }
 
     private boolean seedChoosesAll() {
@@ -257,7 +260,7 @@ final class Simulate implements Callable<Integer> {
     }
 
     private String countLines() {
-        return (machine == BuiltInMachine.ARCHIVE ? System.lineSeparator() + archive : "")
+        return (archive.isEmpty() ? "" : System.lineSeparator() + archive)
                 + (flow.all().isEmpty() ? "" : System.lineSeparator() + flow)
                 + (tenancy.all().isEmpty() ? "" : System.lineSeparator() + tenancy);
     }

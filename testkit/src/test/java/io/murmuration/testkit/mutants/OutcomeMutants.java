@@ -19,6 +19,10 @@ final class OutcomeMutants {
                         .patch(LIST, "boolean attempted = !held ||", "boolean attempted = held &&")
                         .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
                         .caughtBy("LISTED_OUTCOMES"),
+                Mutant.of("list omits attempts before a hold", RULE, "an effect that has failed late is not listed")
+                        .patch(LIST, "effect.index() <= unheldIndex", "effect.index() > unheldIndex")
+                        .withFaults(SimulatorTrial.ARCHIVE + "HOLD,UNRELIABLE_RECEIVER")
+                        .caughtBy("LISTED_OUTCOMES"),
                 Mutant.of("list drops results", RULE, "an entity waits for a result for ever")
                         .patch(LIST, "Outcome.COMPLETED, timeMillis, result)", "Outcome.COMPLETED, timeMillis, null)")
                         .withFaults(SimulatorTrial.ARCHIVE + "DELAY")

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -277,7 +278,7 @@ final class SeedSearchTest {
 
     @Test
     void anArchiveRestoresRandomTimes() throws InterruptedException {
-        ArchiveCounts counts = searchArchive(1, ARCHIVE_QUICK_SEEDS);
+        ArchiveCounts counts = searchArchive("ARCHIVE", 1, ARCHIVE_QUICK_SEEDS);
 
         assertThat(List.of(Counted.RESTORES, Counted.IN_FLIGHT, Counted.STATES))
                 .as("%s", counts)
@@ -287,16 +288,27 @@ final class SeedSearchTest {
     @Test
     @Tag("slow")
     void anArchiveRestoresInMoreSeedsThatExerciseEverything() throws InterruptedException {
-        ArchiveCounts counts = searchArchive(ARCHIVE_QUICK_SEEDS + 1, Math.max(100, SEEDS / 10));
+        ArchiveCounts counts = searchArchive("ARCHIVE", ARCHIVE_QUICK_SEEDS + 1, Math.max(100, SEEDS / 10));
 
         assertThat(Counted.values()).as("%s", counts).allMatch(what -> counts.of(what) > 0);
         // The archiver's files have random names, which must not reach the run.
         assertThat(ArchiveSeeds.run(1, Fault.values())).isEqualTo(ArchiveSeeds.run(1, Fault.values()));
     }
 
-    private static ArchiveCounts searchArchive(long first, long last) throws InterruptedException {
+    @Test
+    void aFewSeedsOfAllMachinesRestoreFromAnArchive() throws InterruptedException {
+        long[] seeds = LongStream.range(0, 2_000)
+                .filter(BuiltInMachine.ALL::drawsArchive)
+                .toArray();
+
+        assertThat(seeds).hasSizeBetween(60, 120);
+        assertThat(searchArchive("ALL", seeds[0], seeds[0]).of(Counted.RESTORES))
+                .isPositive();
+    }
+
+    private static ArchiveCounts searchArchive(String machine, long first, long last) throws InterruptedException {
         CommandLine line = Simulate.commandLine();
-        line.parseArgs("--machine", "ARCHIVE");
+        line.parseArgs("--machine", machine);
         Simulate simulate = line.getCommand();
         SeedRunner runner = new SeedRunner(simulate::run, Runtime.getRuntime().availableProcessors());
 

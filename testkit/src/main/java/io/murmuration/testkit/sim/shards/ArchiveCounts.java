@@ -21,6 +21,7 @@ public final class ArchiveCounts {
         STATES("states compared"),
         OUTCOMES("listed outcomes compared"),
         UNKNOWN_OUTCOMES("unknown ones"),
+        HELD_LISTS("lists that end with a hold"),
         STARTS("services started from a cut"),
         TIMELINES("timelines ended"),
         GAPS("of them by a gap"),
@@ -52,6 +53,10 @@ public final class ArchiveCounts {
     @SuppressWarnings("EnumOrdinal") // never stored
     public long of(Counted what) {
         return counts.get(what.ordinal());
+    }
+
+    public boolean isEmpty() {
+        return Arrays.stream(Counted.values()).allMatch(what -> of(what) == 0);
     }
 
     @Override

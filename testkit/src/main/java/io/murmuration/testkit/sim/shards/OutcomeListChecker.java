@@ -62,6 +62,7 @@ record OutcomeListChecker(
                     });
             later.run(entry -> {});
             long end = replay.state().applied().index();
+            counts.addIf(later.isHeld(HeldWork.EFFECTS), Counted.HELD_LISTS);
             // The service may have been released after the archive's end.
             long until = later.isHeld(HeldWork.EFFECTS)
                     ? logs.at(group, end).stream()

@@ -8,6 +8,7 @@ import io.murmuration.data.archive.DamagedFile;
 import io.murmuration.data.archive.NotRestorable;
 import io.murmuration.sharding.placement.PlacementMap;
 import io.murmuration.testkit.sim.engine.SimEngine;
+import io.murmuration.testkit.sim.engine.SimHolds;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.SimCodec;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -129,6 +130,7 @@ public final class ServiceArchive {
         try (archiver;
                 second) {
             long calmAt = simulation.begin();
+            SimHolds holds = simulation.beginHolds();
             if (second != null) {
                 second.runUntil(calmAt);
             }
@@ -149,6 +151,7 @@ public final class ServiceArchive {
             counts.addIf(checker.isPruned(), Counted.PRUNED);
             simulation.calm();
             new ServiceRecovery(simulation, operator).demand();
+            holds.demand();
             demandCatchUp();
             if (scarce && shards.size() > 1) {
                 demandWrites(simulation.anyCommand().shard());
@@ -162,6 +165,7 @@ public final class ServiceArchive {
                 engine.runFor(simulation.timeout());
                 simulation.nodes().forEach(operator::start);
                 new ServiceRecovery(simulation, operator).demand();
+                holds.demand();
                 counts.add(Counted.STARTS);
                 demandCatchUp();
             }

@@ -167,9 +167,7 @@ public final class ServiceSimulation {
         waiters.begin();
         List<ServiceGroup> shards = groups.subList(1, groups.size());
         SimProjections projections = new SimProjections(engine, shards, this::clientOf, checker::hasForked);
-        SimHolds holds = new SimHolds(engine, shards, this::clientOf, checker::hasForked);
-        profile.drawHolds();
-        holds.begin();
+        SimHolds holds = beginHolds();
         projections.begin();
 
         ServicePurges purges = new ServicePurges(this);
@@ -207,6 +205,14 @@ public final class ServiceSimulation {
         faults.begin();
         clients.begin();
         return run.lasting().toNanos();
+    }
+
+    /** Starts the operator who holds and releases work, in the runs that have one. */
+    SimHolds beginHolds() {
+        SimHolds holds = new SimHolds(engine, groups.subList(1, groups.size()), this::clientOf, checker::hasForked);
+        profile.drawHolds();
+        holds.begin();
+        return holds;
     }
 
     void calm() {
