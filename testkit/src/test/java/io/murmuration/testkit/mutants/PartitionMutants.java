@@ -27,6 +27,14 @@ final class PartitionMutants {
                                 " || (ofTotal && shares.admitsEffectsOf(change))",
                                 "")
                         .caughtByUnitTest(SHARES + "thePartitionsThatFillTheBacklogAreRefusedAlone"),
+                Mutant.of("backlog takes the memory of idempotency keys", SOURCE, "a quiet tenant pays twice")
+                        .patch("core/apply/leader/PartitionShares.java", "room.get().free() / 2", "4L << 20")
+                        .caughtByUnitTest(SHARES + "theLargestBacklogIsRefusedBeforeAnotherPartitionLosesItsKeys"),
+                Mutant.of("large partition uses the backlog's reserve", SOURCE, "the backlog has no bound")
+                        .patch("core/apply/leader/PartitionShares.java", "own.count() + 1,", "1,")
+                        .withFaults(SimulatorTrial.LEDGER + "UNRELIABLE_RECEIVER")
+                        .caughtBy("BACKLOG_BOUND")
+                        .from(46),
                 Mutant.of("delivered effect stays on its partition's count", SOURCE, "a quiet tenant is refused")
                         .patch("core/apply/rows/RowEffects.java", "charge(first, effect, -1);", "")
                         .caughtByUnitTest(SHARES + "thePartitionsThatFillTheBacklogAreRefusedAlone"),

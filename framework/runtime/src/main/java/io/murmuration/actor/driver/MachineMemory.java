@@ -164,18 +164,13 @@ final class MachineMemory implements HeapQuota {
     }
 
     @Override
-    public boolean isNearlyFull() {
-        return pool.held() > pool.limit() / 8 * 7;
-    }
-
-    @Override
     public boolean fits(long bytes) {
         return node.heap().fits(bytes, SPARE_PERCENT);
     }
 
     @Override
     public long free() {
-        return pool.limit() - pool.held();
+        return pool.limit() / 8 * 7 - pool.held();
     }
 
     @Override

@@ -29,7 +29,7 @@ public interface HeapQuota {
 
     /** Whether the node will soon refuse data. */
     default boolean isNearlyFull() {
-        return false;
+        return free() < 0;
     }
 
     /** Whether the node is so far beyond its limit that it also refuses sent commands. */
@@ -42,7 +42,7 @@ public interface HeapQuota {
         return true;
     }
 
-    /** What is left of the node's limit. It is negative beyond that. */
+    /** What is left until the node {@linkplain #isNearlyFull is nearly full}. It is negative beyond that. */
     default long free() {
         return Long.MAX_VALUE;
     }

@@ -83,6 +83,7 @@ final class ManagedLog {
     private final List<Passed> passed = new ArrayList<>();
 
     private final Map<UUID, Effect> emitted = new HashMap<>();
+    private final BacklogShares shares = new BacklogShares();
     private final Map<UUID, EntryId> completed = new HashMap<>();
     private final Set<EntryId> discards = new HashSet<>();
     private final Set<Object> failed = new HashSet<>();
@@ -628,6 +629,7 @@ final class ManagedLog {
                 require(tally.isNew(effect.id()), Invariant.EFFECT_ID, () -> effect + " has another effect's id.");
                 emitted.put(effect.id(), effect);
                 model.emit(effect);
+                shares.emitted(effect, fold.command());
                 mayTick |= featureLevel >= FeatureLevel.PENDING_WORK;
             } else if (!(action instanceof Action.Publish)) {
                 model.cancel(action.key());
@@ -635,7 +637,7 @@ final class ManagedLog {
         }
     }
 
-    /** One fold may exceed the limit, but none may emit once it is reached. Sizes in bytes are not modeled. */
+    /** One fold may exceed the limit, but only a small partition may emit once it is reached. */
     private void requireRoom(@Nullable Fold fold) {
         if (fold == null || featureLevel < FeatureLevel.MANAGED_STATE) {
             return;
@@ -647,13 +649,11 @@ final class ManagedLog {
                         .max()
                         .orElseThrow();
                 int ofKey = model.backlog(action.key());
-                // The partitions that hold little have a reserve.
-                int limits = group.releases().stream()
-                                .anyMatch(each -> Partitions.of(each).isDeclared())
-                        ? 3
-                        : 1;
                 require(
-                        model.backlog() < limits * limit && ofKey < Math.max(1, limit / 10),
+                        (model.backlog() < limit
+                                        || group.releases().stream()
+                                                .anyMatch(each -> shares.admit(each, fold.command(), model)))
+                                && ofKey < Math.max(1, limit / 10),
                         Invariant.BACKLOG_BOUND,
                         () -> fold.command() + " emitted at index "
                                 + fold.meta().index() + " into a backlog of "

@@ -356,6 +356,38 @@ final class PartitionedEffectsTest {
     }
 
     @Test
+    void theLargestBacklogIsRefusedBeforeAnotherPartitionLosesItsKeys() {
+        leader = new LoneLeader(shared().scopingEffectKeys().build(), FeatureLevel.LATEST, false);
+        leader.handler = mail -> isLoud(mail) ? down : null;
+        leader.tasks.limitData(new HeapQuota() {
+            @Override
+            public long free() {
+                return (3 << 20) - HeapData.of(leader.tasks.latest());
+            }
+
+            @Override
+            public boolean isScarce() {
+                return true;
+            }
+
+            @Override
+            public long share() {
+                return 400_000;
+            }
+        });
+        leader.winNextTerm();
+        IntStream.range(0, 600).forEach(n -> leader.ask("k" + n, new Debit("quiet")));
+        leader.codec.weigh(16 << 10);
+
+        long admitted =
+                IntStream.range(0, 400).filter(n -> sends("loud", "k" + n, "")).count();
+        leader.pass(11_000);
+
+        assertThat(leader.view().keys()).isEqualTo(600);
+        assertThat(admitted).isBetween(16L, 64L);
+    }
+
+    @Test
     void workThatIsNeverDroppedLeavesRoomForOthers() {
         leader = new LoneLeader(scoped().rejectingOnException().build(), FeatureLevel.LATEST, false);
         leader.tasks.limitData(new HeapQuota() {

@@ -62,7 +62,8 @@ final class PartitionShares {
 
     /**
      * The limits of the backlog. In the heap, the effects of partitions take no more than the node has left, so the
-     * largest is refused before all others lack memory. Their bytes count twice, and rounding keeps the limit steady.
+     * largest is refused before the others lose idempotency keys or lack memory. Their bytes count twice, and rounding
+     * keeps the limit steady.
      */
     MachineOptions.Backlog limit() {
         MachineOptions.Backlog declared = state.blueprint().machine().options().backlog();

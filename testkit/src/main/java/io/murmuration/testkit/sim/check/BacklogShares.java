@@ -1,0 +1,56 @@
+package io.murmuration.testkit.sim.check;
+
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Partitions;
+import io.murmuration.machine.internal.Response;
+import io.murmuration.machine.spi.EntityState;
+import io.murmuration.testkit.sim.check.ManagedModel.Effect;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Models which partitions may emit into a full backlog. It leaves out sizes in bytes, and effects whose fold it has not
+ * seen, which can only admit more. Not thread-safe.
+ */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+final class BacklogShares {
+    private final Map<UUID, Object> emitters = new HashMap<>();
+
+    void emitted(Effect effect, Object command) {
+        emitters.put(effect.id(), effect.value() instanceof Response<?, ?> ? effect.value() : command);
+    }
+
+    /** Whether half of the limit would suffice if no partition held more than that of the command. */
+    boolean admit(StateMachine<?> release, Object command, ManagedModel model) {
+        String own = partitionOf(release, command);
+        if (own == null) {
+            return false;
+        }
+        Map<String, Integer> counts = new HashMap<>();
+        model.queues().stream()
+                .flatMap(Collection::stream)
+                .map(effect -> partitionOf(release, emitters.get(effect.id())))
+                .filter(Objects::nonNull)
+                .forEach(partition -> counts.merge(partition, 1, Integer::sum));
+        int level = counts.getOrDefault(own, 0) + 1;
+        int limit = release.options().backlog().effects();
+        return counts.values().stream()
+                        .mapToInt(count -> Math.min(count, level))
+                        .sum()
+                <= limit - limit / 2;
+    }
+
+    private static @Nullable String partitionOf(StateMachine<?> release, @Nullable Object command) {
+        Partitions rule = Partitions.of(release);
+        String key = command == null || !rule.isDeclared()
+                ? null
+                : Objects.requireNonNull(EntityState.in(release.initial()))
+                        .schema()
+                        .keyOf(command);
+        return key == null ? null : rule.ofKey(key);
+    }
+}
