@@ -10,6 +10,7 @@ import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -152,8 +153,13 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, PurgeSt
      * The snapshot has succeeded or failed, so the next one may be taken.
      *
      * @param ok whether this node holds a durable snapshot that reaches this index
+     * @param checksum that of the newest snapshot, if it has entities and is the one that was taken
      */
-    record TakeEnded(long index, boolean ok) implements ToMachine {}
+    record TakeEnded(long index, boolean ok, OptionalLong checksum) implements ToMachine {
+        public TakeEnded(long index, boolean ok) {
+            this(index, ok, OptionalLong.empty());
+        }
+    }
 
     /** The reply to {@link LoadNewest}. */
     sealed interface Stored extends GroupMessage {}

@@ -34,32 +34,39 @@ import java.util.zip.CRC32;
 
 /**
  * Hashes the names and checksums of the classes that one class loader defines. Paths, timestamps, the order of the
- * class path and the packaging as a jar or directory do not matter. Resources do not either, because configuration
- * files differ between nodes. Of a jar, it reads only the directory.
+ * class path and the packaging as a jar or directory do not matter. Resources have a hash of their own, because
+ * configuration files differ between nodes. Of a jar, it reads only the directory.
+ *
+ * @param resources covers the other files, except those of a directory that end with {@code .conf}
  */
-final class ClassPathDigest {
+record ClassPathDigest(String classes, String resources) {
+    static final ClassPathDigest UNKNOWN = new ClassPathDigest("", "");
+
     /** A class path may include the working directory, with any amount of data below it. */
     private static final int FILES_MAX = 200_000;
 
     private static final int DIGEST_BYTES = 16;
 
-    private ClassPathDigest() {}
-
     /** Throws if the loader's classes cannot be found or read. */
-    static String of(ClassLoader loader) throws IOException {
+    static ClassPathDigest of(ClassLoader loader) throws IOException {
         Deque<Path> roots = new ArrayDeque<>(rootsOf(loader));
         Set<Path> seen = new HashSet<>();
         List<String> digests = new ArrayList<>();
+        List<String> resources = new ArrayList<>();
         while (!roots.isEmpty()) {
             Path root = roots.remove();
             if (Files.exists(root) && seen.add(root.toRealPath())) {
-                List<String> classes = Files.isDirectory(root) ? inDirectory(root) : inJar(root, roots);
+                List<String> others = new ArrayList<>();
+                List<String> classes = Files.isDirectory(root) ? inDirectory(root, others) : inJar(root, roots, others);
                 if (!classes.isEmpty()) {
                     digests.add(hash(classes));
                 }
+                if (!others.isEmpty()) {
+                    resources.add(hash(others));
+                }
             }
         }
-        return hash(digests);
+        return new ClassPathDigest(hash(digests), hash(resources));
     }
 
     /** The same for any order of the lines. */
@@ -112,7 +119,7 @@ final class ClassPathDigest {
         return file;
     }
 
-    private static List<String> inJar(Path file, Deque<Path> roots) throws IOException {
+    private static List<String> inJar(Path file, Deque<Path> roots, List<String> resources) throws IOException {
         try (JarFile jar = new JarFile(file.toFile(), false)) {
             Manifest manifest = jar.getManifest();
             String further =
@@ -122,15 +129,17 @@ final class ClassPathDigest {
                     roots.add(fileOf(file.toRealPath().toUri().resolve(each).toString()));
                 }
             }
-            return jar.stream()
-                    .filter(entry -> entry.getName().endsWith(".class")
-                            || entry.getName().endsWith(".jar"))
-                    .map(entry -> line(entry.getName(), entry.getSize(), entry.getCrc()))
-                    .toList();
+            List<String> classes = new ArrayList<>();
+            jar.stream().filter(entry -> !entry.isDirectory()).forEach(entry -> {
+                String name = entry.getName();
+                (name.endsWith(".class") || name.endsWith(".jar") ? classes : resources)
+                        .add(line(name, entry.getSize(), entry.getCrc()));
+            });
+            return classes;
         }
     }
 
-    private static List<String> inDirectory(Path root) throws IOException {
+    private static List<String> inDirectory(Path root, List<String> resources) throws IOException {
         List<String> classes = new ArrayList<>();
         Files.walkFileTree(root, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, new SimpleFileVisitor<>() {
             private int files;
@@ -140,12 +149,18 @@ final class ClassPathDigest {
                 if (++files > FILES_MAX) {
                     throw new IOException(root + " has over " + FILES_MAX + " files");
                 }
-                if (file.toString().endsWith(".class")) {
+                String name = root.relativize(file).toString().replace(File.separatorChar, '/');
+                if (name.endsWith(".class")) {
                     byte[] bytes = Files.readAllBytes(file);
                     CRC32 crc = new CRC32();
                     crc.update(bytes);
-                    String name = root.relativize(file).toString().replace(File.separatorChar, '/');
                     classes.add(line(name, bytes.length, crc.getValue()));
+                } else if (!name.endsWith(".conf")) {
+                    // It may be of any size, or a lock file, which closing it would unlock.
+                    resources.add(line(
+                            name,
+                            attributes.size(),
+                            attributes.lastModifiedTime().toMillis()));
                 }
                 return FileVisitResult.CONTINUE;
             }

@@ -19,6 +19,7 @@ import io.murmuration.codec.cbor.Manifest;
 import io.murmuration.codec.cbor.Mutability;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.cbor.ValueHasher;
+import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
@@ -30,7 +31,9 @@ import io.murmuration.core.model.hash.Digest;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
+import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.ApplicationErrors;
+import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.machine.spi.EntityState;
@@ -45,6 +48,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -112,6 +116,7 @@ public class GroupCodec implements Codec {
     private final boolean ofDefinition;
     private final ReplyTypes replyTypes;
     private String releaseFacts = "";
+    private CompletableFuture<String> decodingDigest = CompletableFuture.completedFuture("");
     private final ReleaseDigest release;
     private @Nullable ValueJson json;
     /** Encodes strings that Pekko's string serializer would alter. Null if no reply or state is a bare string. */
@@ -184,6 +189,7 @@ public class GroupCodec implements Codec {
         ofDefinition = other.ofDefinition;
         replyTypes = other.replyTypes;
         releaseFacts = other.releaseFacts;
+        decodingDigest = other.decodingDigest;
         numbers = other.numbers;
         formerInitial = other.formerInitial;
         release = other.release;
@@ -214,11 +220,23 @@ public class GroupCodec implements Codec {
             }
             if (EntityState.in(group.machine().initial()) != null) {
                 codec.releaseFacts = ReleaseFacts.of(group.machine(), codec).text();
-                // This begins to compute it, because the next deployment may replace the files under this process.
-                var unused = codec.releaseDigest();
+                // This begins to compute both, because the next deployment may replace the files under this process.
+                codec.decodingDigest = codec.release.ofDecoding(declarations(group.machine(), codec));
             }
             return codec;
         });
+    }
+
+    /** The same code may declare other things under other settings. */
+    private static List<String> declarations(StateMachine<?> machine, Codec codec) {
+        List<String> lines = new ArrayList<>();
+        lines.add(DeclaredSchema.of(machine, codec, machine.options().version()).text());
+        machine.commands().forEach(type -> lines.add("command " + type.getName()));
+        machine.options().effects().forEach(type -> lines.add("effect " + type.getName()));
+        Kinds.of(Objects.requireNonNull(EntityState.in(machine.initial())).schema())
+                .dropping()
+                .forEach(name -> lines.add("dropping " + name));
+        return lines;
     }
 
     /**
@@ -553,6 +571,11 @@ public class GroupCodec implements Codec {
     @Override
     public String releaseDigest() {
         return release.get().getNow("");
+    }
+
+    @Override
+    public String decodingDigest() {
+        return decodingDigest.getNow("");
     }
 
     @Override

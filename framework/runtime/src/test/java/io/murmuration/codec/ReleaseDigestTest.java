@@ -86,6 +86,33 @@ final class ReleaseDigestTest {
                 .doesNotContain("");
     }
 
+    private static String decoding(String settings, String declared, URL... path) {
+        return new ReleaseDigest(ConfigFactory.parseString(settings), new URLClassLoader(path, null), List.of())
+                .ofDecoding(List.of(declared))
+                .join();
+    }
+
+    @Test
+    void resourcesSettingsAndDeclarationsChangeTheDigestOfDecoding() throws IOException {
+        URL shop = directory("a", SHOP);
+        String plain = decoding("", "", shop);
+
+        assertThat(decoding("murmuration.node = n2", "", shop, directory("conf", Map.of("application.conf", "n2"))))
+                .isEqualTo(plain);
+        assertThat(List.of(
+                        plain,
+                        decoding("", "", directory("b", CHANGED)),
+                        decoding("", "", shop, jar("schemas.jar", Map.of("order.avsc", "1"))),
+                        decoding("", "", shop, jar("schemas.jar", Map.of("order.avsc", "2"))),
+                        decoding("", "", shop, directory("schemas", Map.of("order.avsc", "1"))),
+                        decoding("", "", shop, directory("schemas", Map.of("order.avsc", "22"))),
+                        decoding("pekko.actor.serialization-identifiers.Own = 99", "", shop),
+                        decoding("", "index by-mail", shop)))
+                .doesNotHaveDuplicates()
+                .doesNotContain("");
+        assertThat(decoding("", "", URI.create("jrt:/java.base/").toURL())).isEmpty();
+    }
+
     @Test
     @SuppressWarnings("deprecation") // URL.of needs Java 20
     void aNestedJarCountsThroughItsOuterOne() throws IOException {

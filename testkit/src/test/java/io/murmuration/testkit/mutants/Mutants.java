@@ -42,6 +42,7 @@ final class Mutants {
         all.addAll(ArchiverMutants.pins());
         all.addAll(ArchiverMutants.copying());
         all.addAll(OutcomeMutants.all());
+        all.addAll(RestartMutants.scans());
         all.addAll(BudgetMutants.lending());
         all.addAll(SlowMemberMutants.all());
         all.addAll(SnapshotMutants.keeping());

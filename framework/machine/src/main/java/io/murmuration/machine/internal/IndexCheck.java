@@ -79,6 +79,11 @@ public final class IndexCheck {
         subjects.removeIf(subject -> subject.covers(key));
     }
 
+    /** Whether there is no index to compare. */
+    public boolean isEmpty() {
+        return subjects.isEmpty();
+    }
+
     /** Whether it needs a cell, or any after it. */
     public boolean needs(byte[] key) {
         return !subjects.isEmpty() && Arrays.compareUnsigned(key, Space.PENDING.key()) < 0;

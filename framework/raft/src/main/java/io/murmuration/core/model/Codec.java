@@ -514,6 +514,17 @@ public interface Codec {
     }
 
     /**
+     * Identifies what decides whether a stored entity can be read: the {@link #releaseDigest}, the JDK, the resources
+     * and the machine's declarations. It never blocks. On the hot path.
+     *
+     * @return a word like that digest, and empty in the same cases or without entities
+     * @since 0.6.0
+     */
+    default String decodingDigest() {
+        return "";
+    }
+
+    /**
      * Like {@link #partsOf}, for a state.
      *
      * @param state a state without a table of entities

@@ -34,9 +34,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an {@link EntityScan} in the background whenever a replica gets a state, after its replay, and when a result may
- * have changed the outcome. It reports the {@link ReleaseFit} to Log, and below feature level 8 the unreadable entities
- * to the other members. Nothing waits for the scan, so it first checks a sample of each index. Not thread-safe.
+ * Runs an {@link EntityScan} and the check of the other values in the background: after a replica's replay, unless
+ * {@link CleanScans} spares it that, after it has installed a snapshot, and when a result may have changed the outcome.
+ * It reports the {@link ReleaseFit} to Log, and below feature level 8 the unreadable entities to the other members.
+ * Nothing waits for the scan, so it first checks a sample of each index. Not thread-safe.
  */
 final class EntityScanDriver {
     private static final long RESCAN_PAUSE_NANOS = 5_000_000_000L;
@@ -47,12 +48,15 @@ final class EntityScanDriver {
     /** For how long after getting a state it may pause the scans. It may stay behind, or its clock may be wrong. */
     private static final long CATCH_UP_NANOS_MAX = 120_000_000_000L;
 
+    private static final long DIGEST_POLL_NANOS = 50_000_000;
+
     private final ReplicaId replica;
     private final Machine<?> core;
     private final ReplicaHost host;
     private final EntityScans node;
     private final Executor background;
     private final ValueCheckDriver values;
+    private final CleanScans clean;
     private final long startedMillis;
 
     private UnreadableKeys found = new UnreadableKeys(List.of());
@@ -66,8 +70,8 @@ final class EntityScanDriver {
     private long sliceAt = Deadline.NEVER;
     private long reportAt = Deadline.NEVER;
 
-    /** Whether the replay has written values, which are cheaper to scan at its end than to decode one by one. */
-    private boolean replayed;
+    /** Whether both scans wait, for the end of the replay or for the digest of the release. */
+    private boolean postponed;
 
     /** Whether a result has changed what a scan would find since the last one began. */
     private boolean outdated;
@@ -91,19 +95,69 @@ final class EntityScanDriver {
             ReplicaHost host,
             EntityScans node,
             Executor background,
-            ValueCheckDriver values) {
+            ValueCheckDriver values,
+            CleanScans clean) {
         this.replica = replica;
         this.core = core;
         this.host = host;
         this.node = node;
         this.background = background;
         this.values = values;
+        this.clean = clean;
         this.startedMillis = host.millis();
         core.appliedState().onResult(this::applied);
     }
 
     /** The replica has started, with or without a state, or has installed a snapshot. */
     void start() {
+        List<String> suspects = reset();
+        RowTable table = table();
+        postponed = table != null && (isReplaying() || clean.awaitsDigest());
+        boolean scans = !postponed;
+        if (table != null) {
+            sample(table);
+            scans = !postponed && !clean.skipsScans(!suspects.isEmpty() || hasMismatch());
+        }
+        if (scans && table != null) {
+            begin(table);
+        }
+        keep(suspects);
+        if (scans) {
+            values.start();
+        } else {
+            values.stop();
+        }
+    }
+
+    /** Begins the scan of the entities again. */
+    private void reopen() {
+        List<String> suspects = reset();
+        begin(Objects.requireNonNull(table()));
+        keep(suspects);
+    }
+
+    private @Nullable RowTable table() {
+        return core.hasState() ? RowTable.of(core.state()) : null;
+    }
+
+    /** A suspended replica may never reach the end of its replay. */
+    private boolean isReplaying() {
+        return core.isReplaying() && !core.isSuspended();
+    }
+
+    private boolean hasMismatch() {
+        return !Objects.requireNonNull(core.appliedState().schema())
+                .mismatched()
+                .isEmpty();
+    }
+
+    /** Whether the check of the other values will begin later anyway. */
+    boolean isPostponed() {
+        return postponed;
+    }
+
+    /** Ends any scan, and returns the entities that the next one must clear of suspicion. */
+    private List<String> reset() {
         stop();
         previous = "";
         startedAt = host.nanos();
@@ -116,13 +170,14 @@ final class EntityScanDriver {
             suspects = left.keys();
             membersBeforeRestart = left.members();
         }
-        RowTable table = core.hasState() ? RowTable.of(core.state()) : null;
-        if (table != null) {
-            begin(table, Objects.requireNonNull(core.appliedState().schema()).kinds());
-        }
-        found = new UnreadableKeys(scan == null && core.hasState() ? List.of() : suspects);
+        scannedIndex = core.applied().index();
+        return suspects;
+    }
+
+    private void keep(List<String> suspects) {
+        found = new UnreadableKeys(scan == null && core.hasState() && !postponed ? List.of() : suspects);
         // Suspects hold a rollout until there is a state in which to check them.
-        if (scan != null || !found.keys().isEmpty()) {
+        if (scan != null || postponed || !found.keys().isEmpty()) {
             list();
         }
         report();
@@ -135,9 +190,12 @@ final class EntityScanDriver {
         }
     }
 
-    private void begin(RowTable table, Kinds kinds) {
-        scannedIndex = core.applied().index();
-        Runnable sample = () -> distrust(IndexSample.mismatched(kinds, table));
+    private Kinds kinds() {
+        return Objects.requireNonNull(core.appliedState().schema()).kinds();
+    }
+
+    private void sample(RowTable table) {
+        Runnable sample = () -> distrust(IndexSample.mismatched(kinds(), table));
         Backing disk = table.backing();
         try {
             if (disk == null) {
@@ -149,8 +207,13 @@ final class EntityScanDriver {
             if (failure.kind() != TableFailed.Kind.UNREADABLE) {
                 throw failure;
             }
+            clean.doubt();
         }
+    }
+
+    private void begin(RowTable table) {
         if (table.size() > 0) {
+            Kinds kinds = kinds();
             scan = table.newScan(new IndexCheck(kinds, table), key -> kinds.declares(StoredRelations.nameOf(key)));
             sliceAt = node.nextTurn(host.nanos());
         }
@@ -183,10 +246,13 @@ final class EntityScanDriver {
     }
 
     private boolean needsRescan() {
-        return (replayed || (outdated && scan == null && !values.isRunning())) && !core.isReplaying();
+        return (postponed || (outdated && scan == null && !values.isRunning())) && !isReplaying();
     }
 
-    /** A result from before this start may be of an earlier release, even if its description is the same. */
+    /**
+     * A result from before this start without this release's mark may be of an earlier release, even if its description
+     * is the same.
+     */
     private void applied(Change result) {
         lastResult = result.meta().index();
         if ((scan != null || values.isRunning())
@@ -194,14 +260,14 @@ final class EntityScanDriver {
                 && host.millis() - result.meta().time().toEpochMilli() > BEHIND_MILLIS) {
             node.pause(host.nanos());
         }
-        if (core.isReplaying() || replayed) {
-            replayed = true;
+        if (postponed) {
             return;
         }
         if (!found.isEmpty()) {
             result.valueEdits().forEach(edit -> outdated |= found.forget(CellKeys.describe(edit.key())));
-        } else if (result.meta().time().toEpochMilli() >= startedMillis
-                && Objects.requireNonNull(core.appliedState().schema()).isCurrent()) {
+        } else if (core.appliedState().origins().lastForeign() < lastResult
+                || (result.meta().time().toEpochMilli() >= startedMillis
+                        && Objects.requireNonNull(core.appliedState().schema()).isCurrent())) {
             return;
         }
         result.valueEdits().forEach(edit -> {
@@ -234,6 +300,7 @@ final class EntityScanDriver {
             reportAt = reportAt == Deadline.NEVER ? Deadline.after(host.nanos(), 0) : reportAt;
         }
         outdated = true;
+        clean.doubt();
         list();
     }
 
@@ -246,6 +313,9 @@ final class EntityScanDriver {
         }
         failedValue = values.hadAny() || (failedValue && (outdated || values.isRunning()));
         boolean unreadable = failedValue || !found.isEmpty();
+        if (core.appliedState().schema() != null) {
+            noteOutcome(unreadable);
+        }
         Adoption adoption = adoption();
         int lacked = adoption == Adoption.UNKNOWN
                 ? 0
@@ -265,6 +335,14 @@ final class EntityScanDriver {
         }
     }
 
+    private void noteOutcome(boolean unreadable) {
+        if (unreadable || values.hasFailed() || hasMismatch()) {
+            clean.doubt();
+        } else if (scan == null && !values.isRunning()) {
+            clean.step();
+        }
+    }
+
     private Adoption adoption() {
         ReplicaSchema schema = core.hasState() ? core.appliedState().schema() : null;
         if (schema == null || !core.appliedState().logsResults()) {
@@ -278,12 +356,14 @@ final class EntityScanDriver {
     }
 
     private void rescan() {
+        if (clean.awaitsDigest()) {
+            rescanAt = Deadline.after(host.nanos(), DIGEST_POLL_NANOS);
+            return;
+        }
         String known = sentence();
-        long pause = replayed ? 0 : RESCAN_PAUSE_NANOS;
-        replayed = false;
+        long pause = postponed ? 0 : RESCAN_PAUSE_NANOS;
         outdated = false;
-        values.start();
-        restart();
+        withoutGap(this::start);
         previous = scan == null ? "" : known;
         rescanAt = Deadline.after(host.nanos(), pause);
     }
@@ -296,13 +376,14 @@ final class EntityScanDriver {
         if (running != null && Deadline.due(sliceAt, host.nanos())) {
             if (hadTurn && node.isPaused(host.nanos())) {
                 sliceAt = node.nextTurn(host.nanos());
-                if (!closedForPause && EntityScans.closesInPause(host.nanos() - startedAt)) {
+                if (!closedForPause && isOnDisk() && EntityScans.closesInPause(host.nanos() - startedAt)) {
                     closedForPause = true;
                     running.close();
                 }
-            } else if (closedForPause) {
+            } else if (closedForPause && !running.resumeIn(Objects.requireNonNull(table()))) {
                 restartAfterPause();
             } else {
+                closedForPause = false;
                 hadTurn = true;
                 sliceAt = Deadline.NEVER;
                 background.execute(() -> runSlice(running));
@@ -313,19 +394,23 @@ final class EntityScanDriver {
         }
     }
 
+    private boolean isOnDisk() {
+        return Objects.requireNonNull(table()).backing() != null;
+    }
+
     private void restartAfterPause() {
         String known = sentence();
         long firstStartedAt = startedAt;
-        restart();
+        withoutGap(this::reopen);
         startedAt = firstStartedAt;
         previous = scan == null ? "" : known;
     }
 
     /** A rollout must not see a gap between the two scans. */
-    private void restart() {
+    private void withoutGap(Runnable restart) {
         node.began(replica.group());
         try {
-            start();
+            restart.run();
         } finally {
             node.ended(replica.group());
         }
@@ -347,6 +432,9 @@ final class EntityScanDriver {
         // The slice shows an earlier state. A result may have replaced a value before its key was known.
         outdated |= lastResult > scannedIndex && found.isAnyNew(slice.unreadable());
         found.add(slice);
+        if (slice.failure() != null) {
+            clean.doubt();
+        }
         previous = slice.ended() ? "" : previous;
         if ((first || slice.ended()) && !sentence().isEmpty()) {
             host.log().warn("[{} machine] {}", replica.label(), sentence());
@@ -416,7 +504,7 @@ final class EntityScanDriver {
         ReplicaSchema schema = core.appliedState().schema();
         if (core.applied().index() < undecodableSnapshot) {
             return "cannot read the group's snapshot";
-        } else if (!core.hasState() || core.applied().index() < index || core.isReplaying() || replayed) {
+        } else if (!core.hasState() || core.applied().index() < index || core.isReplaying() || postponed) {
             return null;
         } else if (!found.keys().isEmpty() || (!outdated && !found.sentence().isEmpty())) {
             return "cannot read stored entities";
@@ -439,7 +527,7 @@ final class EntityScanDriver {
     void leaveOldFiles() {
         values.leaveOldFiles();
         if (scan != null) {
-            start();
+            reopen();
         }
     }
 }

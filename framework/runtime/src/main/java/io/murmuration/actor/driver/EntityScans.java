@@ -50,8 +50,9 @@ public final class EntityScans {
     }
 
     /**
-     * Whether a paused scan closes its cursors and later begins again. A cursor keeps the files that the catch-up
-     * replaces. An older scan keeps its progress, so that a series of catch-ups cannot prevent its end.
+     * Whether a paused scan closes its cursors until it continues. A cursor keeps the files and write buffers that the
+     * catch-up replaces. Some scans must then begin again, so an older one keeps them, and a series of catch-ups cannot
+     * prevent its end.
      */
     static boolean closesInPause(long ageNanos) {
         return ageNanos < REPEATED_NANOS_MAX;

@@ -36,6 +36,7 @@ import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.internal.ApplicationErrors;
@@ -58,6 +59,7 @@ public final class MachineDriver implements Port {
     private final LeaderTasksDriver leading;
     private final EntityScanDriver scan;
     private final ValueCheckDriver values;
+    private final CleanScans clean;
     private final ReplicaPurges purges;
     private final @Nullable FeedDriver feed;
     private final FeedLimitWarning feedLimit;
@@ -80,7 +82,7 @@ public final class MachineDriver implements Port {
 
     private volatile boolean stopped;
 
-    /** Creates a driver that hashes and copies states on the same executor. */
+    /** Creates a driver that hashes and copies states on the same executor, and scans at every start. */
     public MachineDriver(
             ReplicaId replica,
             Machine<?> core,
@@ -89,7 +91,7 @@ public final class MachineDriver implements Port {
             ReplicaHost host,
             Executor background,
             @Nullable EffectRunner effects) {
-        this(replica, core, budget, scans, host, background, background, effects);
+        this(replica, core, budget, scans, host, background, background, effects, ScanNotes.NONE, null);
     }
 
     /**
@@ -98,6 +100,7 @@ public final class MachineDriver implements Port {
      * @param background hashes states and checks stored values; its threads call {@link ReplicaHost#toMachine}
      * @param copying copies the state for dry runs; commands wait for that, so it must not queue behind slow jobs
      * @param effects runs the effect handlers, or null if there are none
+     * @param snapshot the one from which the Machine has started, if any
      */
     public MachineDriver(
             ReplicaId replica,
@@ -107,7 +110,9 @@ public final class MachineDriver implements Port {
             ReplicaHost host,
             Executor background,
             Executor copying,
-            @Nullable EffectRunner effects) {
+            @Nullable EffectRunner effects,
+            ScanNotes notes,
+            @Nullable SnapshotId snapshot) {
         this.timer = new WakeTimer(host);
         this.growth = new GrowthWatch(host);
         this.wake = () -> host.toMachine(new MachineMessage.Wake());
@@ -118,7 +123,8 @@ public final class MachineDriver implements Port {
                 : new StateHashSchedule(core, results, exchange, host, budget, background, () -> stopped);
         this.memory = new MachineMemory(core, budget, host, wake);
         this.values = new ValueCheckDriver(replica.group(), core, host, scans, background);
-        this.scan = new EntityScanDriver(replica, core, host, scans, background, values);
+        this.clean = new CleanScans(replica, core, host, notes, snapshot, copying);
+        this.scan = new EntityScanDriver(replica, core, host, scans, background, values, clean);
         this.leading = new LeaderTasksDriver(replica, core, host, timer, copying, effects, scan, memory);
         this.purges = new ReplicaPurges(replica, core, host, copying, scan::leaveOldFiles);
         FeedRows events = core.appliedState().feed();
@@ -147,14 +153,9 @@ public final class MachineDriver implements Port {
     }
 
     private void checkStoredValues() {
+        checkedRows = core.appliedState().managed().areRows();
         scan.start();
         timer.ensure(scan.wakeAt());
-        checkPendingValues();
-    }
-
-    private void checkPendingValues() {
-        checkedRows = core.appliedState().managed().areRows();
-        values.start();
     }
 
     /** Handles one message. It throws if an entry cannot be folded, the state has diverged or its table has failed. */
@@ -191,7 +192,10 @@ public final class MachineDriver implements Port {
             timer.ensure(growth.step(core.appliedState(), files.space()));
         }
         if (!checkedRows && core.appliedState().managed().areRows()) {
-            checkPendingValues();
+            checkedRows = true;
+            if (!scan.isPostponed()) {
+                values.start();
+            }
         }
         if (core.hasHashRequests()) {
             perform(core.expireHashRequests(host.nanos()));
@@ -337,6 +341,7 @@ public final class MachineDriver implements Port {
             return core.snapshotNow();
         } else if (message instanceof SnapshotsMessage.TakeEnded m) {
             growth.snapshotEnded(m.ok());
+            m.checksum().ifPresent(checksum -> clean.taken(m.index(), checksum));
             return core.snapshotEnded(m.index(), m.ok());
         } else if (message instanceof SnapshotsMessage.NeedsPause m) {
             return core.snapshotNeedsPause(m.index());
@@ -348,6 +353,7 @@ public final class MachineDriver implements Port {
             List<Effect> effects = core.restore(m.image());
             exchange.restored();
             growth.reset();
+            clean.installed();
             checkStoredValues();
             Backing disk = backing();
             if (disk != null) {

@@ -27,6 +27,7 @@ import io.murmuration.core.snapshot.Snapshots;
 import io.murmuration.core.snapshot.SnapshotsView;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,9 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
 
     /** What is being saved, if the machine has entities. */
     private @Nullable Blocks saving;
+
+    /** The last snapshot of entities that was encoded here. One from another member may have the same index. */
+    private @Nullable SnapshotId taken;
 
     public SnapshotsDriver(ReplicaId replica, Snapshots core, ReplicaHost host, Storage storage, NodeMemory memory) {
         this.memory = memory;
@@ -306,6 +310,9 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
                     "No space left on device for its " + bytes.size()
                             + " bytes; delete data, or free or enlarge the volume");
         } else {
+            taken = tables == null
+                    ? null
+                    : new SnapshotId(replica.self(), request.last().index(), checksum);
             perform(core.encoded(request.last(), bytes, checksum));
         }
     }
@@ -468,7 +475,12 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
 
     @Override
     public void takeEnded(Effect.TakeEnded effect) {
-        host.toMachine(new SnapshotsMessage.TakeEnded(effect.index(), effect.ok()));
+        Held held = core.newest();
+        OptionalLong checksum =
+                held != null && held.id().equals(taken) && held.id().index() == effect.index()
+                        ? OptionalLong.of(held.id().checksum())
+                        : OptionalLong.empty();
+        host.toMachine(new SnapshotsMessage.TakeEnded(effect.index(), effect.ok(), checksum));
     }
 
     @Override

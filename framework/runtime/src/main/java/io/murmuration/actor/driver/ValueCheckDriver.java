@@ -153,10 +153,11 @@ final class ValueCheckDriver {
                 }
                 return;
             }
-            if (closedForPause) {
+            if (closedForPause && !found.resumeIn(core.appliedState())) {
                 begin();
                 return;
             }
+            closedForPause = false;
             MachineMessage ended = new MachineMessage.Checked(current, found);
             Consumer<BooleanSupplier> slice = found.nextSlice(core);
             found = null;
@@ -172,6 +173,11 @@ final class ValueCheckDriver {
 
     boolean isRunning() {
         return running;
+    }
+
+    /** Whether the check could not read all rows. */
+    boolean hasFailed() {
+        return found != null && found.hasFailed();
     }
 
     /** Whether the check has found a value that is still stored. */

@@ -41,6 +41,7 @@ import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.SnapshotRpc.Held;
+import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.machine.internal.HeldWork;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -194,8 +195,10 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
         lifecycle.attach(core);
         MachineActivity activity = new MachineActivity(
                 System::nanoTime, context.settings().electionTimeout().toNanos());
+        Held held = state.held();
+        SnapshotId snapshot = held == null ? null : held.id();
         ActorRef<MachineMessage> machine = spawn(
-                unlogged(activity.of(MachineActor.create(lean, core, effectRunner(), unreadableTable), core)),
+                unlogged(activity.of(MachineActor.create(lean, core, effectRunner(), unreadableTable, snapshot), core)),
                 "machine-behind",
                 DispatcherSelector.fromConfig(
                         tables != null && tables.isOnDisk() ? NodeTables.FOLD_DISPATCHER : MachineActor.DISPATCHER));

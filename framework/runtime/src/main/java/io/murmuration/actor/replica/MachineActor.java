@@ -8,10 +8,12 @@ import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.driver.EntityScans;
 import io.murmuration.actor.driver.MachineDriver;
+import io.murmuration.actor.driver.ScanNotes;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.leader.LeaderCounts;
 import io.murmuration.core.apply.leader.UnfinishedFolds;
+import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
@@ -33,13 +35,24 @@ public final class MachineActor {
 
     private MachineActor() {}
 
+    /** Creates one that has not started from a snapshot. */
+    public static Behavior<MachineMessage> create(
+            ReplicaContext context, Machine<?> core, @Nullable EffectRunner effects, String unreadable) {
+        return create(context, core, effects, unreadable, null);
+    }
+
     /**
      * Creates the state machine of a replica. The actor owns the core and the runner from then on.
      *
      * @param unreadable why the replica's table could not be loaded, or empty
+     * @param snapshot the one from which the core has started, if any
      */
     public static Behavior<MachineMessage> create(
-            ReplicaContext context, Machine<?> core, @Nullable EffectRunner effects, String unreadable) {
+            ReplicaContext context,
+            Machine<?> core,
+            @Nullable EffectRunner effects,
+            String unreadable,
+            @Nullable SnapshotId snapshot) {
         return Behaviors.setup(actor -> Behaviors.withTimers(timers -> Behaviors.receive(MachineMessage.class)
                 .onMessage(ReplicaRefs.class, refs -> {
                     actor.setLoggerName(MachineActor.class);
@@ -58,8 +71,20 @@ public final class MachineActor {
                                     entities ? NodeTables.HASH_DISPATCHER : SnapshotsActor.DISPATCHER));
                     Executor copying = job ->
                             CompletionDispatcher.threads(actor.getSystem()).execute(job);
+                    ScanNotes notes = entities
+                            ? NodeTables.of(actor.getSystem()).notesOf(context.group(), context.settings())
+                            : ScanNotes.NONE;
                     MachineDriver driver = new MachineDriver(
-                            context.replica(), core, context.memory(), scans, host, hashing, copying, effects);
+                            context.replica(),
+                            core,
+                            context.memory(),
+                            scans,
+                            host,
+                            hashing,
+                            copying,
+                            effects,
+                            notes,
+                            snapshot);
                     core.appliedState().evaluator().reportTo(refs.folds(), false);
                     if (core.blueprint().machine().options().entities()) {
                         var codec = core.blueprint().codec();

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.driver.ComparisonTurns;
 import io.murmuration.actor.driver.EntityScans;
+import io.murmuration.actor.driver.ScanNotes;
 import io.murmuration.actor.memory.MemoryExtension;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.table.ChangesBudget;
@@ -214,6 +215,15 @@ public final class NodeTables implements Extension {
         return hasDirectory(settings) ? next(group) : new NoTableFiles();
     }
 
+    ScanNotes notesOf(String group, GroupSettings settings) {
+        return hasDirectory(settings) ? noteFile(group) : ScanNotes.NONE;
+    }
+
+    private ScanNoteFile noteFile(String group) {
+        return new ScanNoteFile(Path.of(config.getString("murmuration.data-dir"), ScanNoteFile.DIRECTORY)
+                .resolve(directoryOf(group).getFileName()));
+    }
+
     private TableDirectory next(String group) {
         Path path = directoryOf(group);
         synchronized (directories) {
@@ -228,6 +238,7 @@ public final class NodeTables implements Extension {
         if (hasDirectory(settings)) {
             TableDirectory directory = next(group);
             directory.erase();
+            noteFile(group).write("");
             synchronized (directories) {
                 directories.remove(group, directory);
             }

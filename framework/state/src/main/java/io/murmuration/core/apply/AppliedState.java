@@ -4,6 +4,7 @@ import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.feed.FeedTable;
+import io.murmuration.core.apply.result.ResultOrigins;
 import io.murmuration.core.apply.result.ResultReader;
 import io.murmuration.core.apply.rows.ManagedRows;
 import io.murmuration.core.apply.rows.RowKeys;
@@ -49,6 +50,7 @@ public final class AppliedState<S> {
     private final Evaluator<S> evaluator;
     private final EntryApplier applier;
     private final @Nullable ReplicaSchema schema;
+    private final ResultOrigins origins;
 
     private S state;
 
@@ -80,6 +82,7 @@ public final class AppliedState<S> {
         this.feed = publishing == null || !blueprint.stored()
                 ? null
                 : new FeedRows(new FeedTable(store), publishing, Partitions.of(blueprint.machine()));
+        this.origins = new ResultOrigins(codec);
         this.evaluator = new Evaluator<>(blueprint, this);
         this.applier = new EntryApplier(this, codec::contents);
         this.schema = EntityState.in(initial) == null ? null : new ReplicaSchema(blueprint.machine(), codec, store);
@@ -99,6 +102,9 @@ public final class AppliedState<S> {
     public void fold(Entry entry, @Nullable ReplyBatcher answers) {
         PreparedEntry next = PreparedEntry.of(entry, this);
         Change known = kept.take(entry.id());
+        if (storesUnmarkedValues(next)) {
+            origins.stored(next.index(), ResultOrigins.UNKNOWN);
+        }
         if (entry.payload() instanceof Payload.Evaluated logged) {
             applyResult(next, logged, known, answers);
         } else if (next.command() == null) {
@@ -114,6 +120,12 @@ public final class AppliedState<S> {
         if (entry.index() == replaysUntil && logsResults()) {
             SchemaEntries.requireReadable(this, entry.index());
         }
+    }
+
+    /** A command without a logged result does, and the result of an effect that is set aside as a timer. */
+    private static boolean storesUnmarkedValues(PreparedEntry next) {
+        return !(next.entry().payload() instanceof Payload.Evaluated)
+                && (next.command() != null || (next.hold() != null && next.effect() != null));
     }
 
     /** No read is served before this index, so only the data that remains there must fit this release. */
@@ -140,6 +152,7 @@ public final class AppliedState<S> {
             PreparedEntry next, Payload.Evaluated logged, @Nullable Change known, @Nullable ReplyBatcher answers) {
         ResultReader reader = known == null ? new ResultReader(logged.result(), next, this) : null;
         Change change = known != null ? known : Objects.requireNonNull(reader).read();
+        origins.stored(next.index(), reader == null ? ResultOrigins.markOf(blueprint.codec()) : reader.release());
         evaluator.showLoggedToObservers(change);
         applier.apply(next, change, answers);
         if (reader != null) {
@@ -421,6 +434,10 @@ public final class AppliedState<S> {
     /** Sets what sees each result after it is applied. Its values are in the form of the release that has logged it. */
     public void onResult(Consumer<Change> listener) {
         received = listener;
+    }
+
+    public ResultOrigins origins() {
+        return origins;
     }
 
     void track(ResultTracker tracker) {

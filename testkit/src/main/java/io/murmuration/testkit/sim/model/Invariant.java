@@ -19,6 +19,7 @@ public enum Invariant {
     LOGGED_RESULT("After an entry with a result, every replica has the state that the leader's fold has returned."),
     ATOMIC("A command and those that it calls take effect together or not at all, each for its own entity."),
     SAME_HASH("A comparison of states reports the same hash for all members at one index."),
+    SCANNED("A replica skips its scan only if its release has finished one there, and has written all data since."),
     PURGED("After a purge, no member's disk has data that was deleted or replaced before it."),
     ENTRIES_BY_LEADER("Only the leader of a term creates entries of that term (§5.2)."),
     FENCE("After voting in a term, a node acknowledges nothing from a lower term (fence rules F2 and F3)."),

@@ -56,6 +56,11 @@ public record Redeployment(SimCodec shared, int release) implements Codec {
     }
 
     @Override
+    public String decodingDigest() {
+        return releaseDigest();
+    }
+
+    @Override
     public Encoded encode(Object value) {
         return shared.encode(value);
     }

@@ -168,7 +168,9 @@ final class ResultChecker implements FoldInterceptor {
     void committed(List<Entry> entries) {
         for (Entry entry : entries) {
             if (entry.payload() instanceof Payload.Evaluated) {
-                expected.put(entry.index(), environment.leaderFolds().committed(node, entry));
+                Evaluation fold = environment.leaderFolds().committed(node, entry);
+                expected.put(entry.index(), fold);
+                node.scans().committed(entry.index(), fold.release());
             }
         }
     }

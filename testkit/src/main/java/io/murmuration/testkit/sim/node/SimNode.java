@@ -55,6 +55,7 @@ public final class SimNode {
     private final SimDisk disk = new SimDisk();
 
     private final SimStore store = new SimStore(this, disk);
+    private final SimScans scans = new SimScans(this);
     private final SimTimers timers = new SimTimers();
     private boolean lost;
     private @Nullable Peer self;
@@ -542,6 +543,10 @@ public final class SimNode {
     /** The position of the current process's state machine among the group's releases; -1 if it is none of them. */
     int release() {
         return group().releases().indexOf(environment().machine(this));
+    }
+
+    SimScans scans() {
+        return scans;
     }
 
     /** The index of this group on its node. */

@@ -9,6 +9,7 @@ import io.murmuration.actor.driver.ElectionDriver;
 import io.murmuration.actor.driver.LogDriver;
 import io.murmuration.actor.driver.MachineDriver;
 import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.actor.driver.ScanNotes;
 import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
@@ -82,6 +83,11 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         EvictionShares memory = node.host().memory();
         this.results = group.hasEntities() && environment.checksFolds() ? new ResultChecker(node) : null;
         this.machine = machine(environment.machine(node), replica, point, newest, tables);
+        SnapshotSettings settings = tables != null
+                ? tables.settings()
+                : new SnapshotSettings(
+                        environment.limits().chunkBytes(), group.electionTimeout(), NodeLimits.SNAPSHOT_BYTES_MAX);
+        Held held = newest == null ? null : held(replica, newest.last(), Objects.requireNonNull(newestBytes), settings);
         this.machineDriver = new MachineDriver(
                 replica,
                 machine,
@@ -89,16 +95,14 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 node.host().scans(),
                 new MachineHost(),
                 this::inBackground,
-                environment.effects(node));
+                this::inBackground,
+                environment.effects(node),
+                tables == null ? ScanNotes.NONE : node.scans(),
+                held == null ? null : held.id());
         this.log = new ReplicatedLog(replica.self(), logSettings(), journal);
         log.shareLinks(node.host().linkWindows());
         log.holdActivationWhile(() -> node.host().holds().includes(node.group().name()));
         this.logDriver = new LogDriver(replica, log, memory, node.host().logDisk(), new LogHost());
-        SnapshotSettings settings = tables != null
-                ? tables.settings()
-                : new SnapshotSettings(
-                        environment.limits().chunkBytes(), group.electionTimeout(), NodeLimits.SNAPSHOT_BYTES_MAX);
-        Held held = newest == null ? null : held(replica, newest.last(), Objects.requireNonNull(newestBytes), settings);
         Snapshots core =
                 new Snapshots(replica.self(), settings, held, node.host().linkWindows());
         this.snapshots = tables == null
@@ -154,6 +158,13 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
     private final class MachineHost extends SimActor {
         MachineHost() {
             super(SimReplicaActors.this.node, ActorKind.MACHINE);
+        }
+
+        @Override
+        public void beforeEffect(Object effect) {
+            if (!node.scans().observe(effect)) {
+                super.beforeEffect(effect);
+            }
         }
 
         @Override
@@ -298,6 +309,9 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         } else if (to == ActorKind.MACHINE) {
             if (results != null && message instanceof MachineMessage.RunDry dry) {
                 results.dryRunRequested(dry.request());
+            }
+            if (message instanceof MachineMessage.Restore restore) {
+                node.scans().installed(restore.image().last().index());
             }
             machineDriver.receive((MachineMessage) message);
             node.host().memoryChecker().check(node, machine);

@@ -17,6 +17,7 @@ import io.murmuration.actor.driver.EntityScans;
 import io.murmuration.actor.driver.MachineDriver;
 import io.murmuration.actor.driver.ReplicaHost;
 import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.actor.driver.ScanNotes;
 import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.table.ChangesBudget;
@@ -32,6 +33,7 @@ import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
@@ -41,7 +43,9 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.VoterTypes;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -52,11 +56,14 @@ import io.murmuration.testkit.sim.disk.SimDisk;
 import io.murmuration.testkit.sim.disk.SimTableFiles;
 import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.model.SimCodec;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -75,6 +82,7 @@ final class UnreadableEntitiesTest {
     private static final int LENIENT = 0;
     private static final int STRICT = 1;
     private static final int UNREADABLE_TIMER = -2;
+    private static final int ONLY_TIMER_UNREADABLE = 99;
 
     record Value(int number) implements Redeployment.Changing {
         @Override
@@ -87,7 +95,7 @@ final class UnreadableEntitiesTest {
     record Put(String key, int number) implements Command<Void>, Redeployment.Changing {
         @Override
         public boolean isReadableBy(int release) {
-            return release == LENIENT || number != UNREADABLE_TIMER;
+            return release == LENIENT || (number != UNREADABLE_TIMER && number != ONLY_TIMER_UNREADABLE);
         }
     }
 
@@ -104,6 +112,13 @@ final class UnreadableEntitiesTest {
     private @Nullable SimTableFiles followersFiles;
     private long now;
     private long wallMillis = 1;
+
+    // What the follower starts with, and what it has done.
+    private String note = "";
+    private long snapshotChecksum;
+    private long replaysUntil;
+    private boolean hasDigest = true;
+    private int decoded;
 
     @Test
     void aReplicaIsReadyBeforeItsScanAndThenNamesTheEntity() {
@@ -196,6 +211,169 @@ final class UnreadableEntitiesTest {
     }
 
     @Test
+    void pausedScansDecodeEachValueOnce() {
+        followersFiles = new SimDisk().tables().open();
+        behindFor(2, image(5_000, key -> false));
+        assertThat(decoded).as("before the pause").isBetween(1, 9_999);
+
+        pass(2_000);
+
+        assertThat(decoded).as("with the timer that a result has replaced").isEqualTo(10_001);
+        assertThat(followersNode.running()).isEmpty();
+    }
+
+    @Test
+    void aTimerThatMovesDuringAPauseIsNotMissed() {
+        followersFiles = new SimDisk().tables().open();
+        var image = image(5_000, "k1"::equals, ONLY_TIMER_UNREADABLE);
+        Machine<?> machine =
+                Machine.restored(new Blueprint<>("g", LEADER, folds, codec, MachineSettings.DEFAULT), image);
+        machine.appliedState().fold(put(5_001, "k0", 1), null);
+        String timer = machine.appliedState().managed().timers.first().key();
+        Payload held = new Payload.Held(new Payload.Tick(), new ManagedState.SetAside("it has failed"));
+        machine.appliedState().fold(new Entry(new EntryId(5_002, 1), 5_000, held), null);
+        Member follower = behindFor(2, machine.appliedState().image());
+
+        Encoded retry = new SystemCommand(SystemCommand.Kind.RETRY_TIMER, ManagedState.Timer.idOf(timer)).encoded();
+        follower.driver.receive(new MachineMessage.Committed(
+                List.of(new Entry(new EntryId(5_008, 1), 5_000, new Payload.Proposed(1, 5_008, 5_008, retry))), false));
+        assertThat(follower.core.appliedState().managed().timers.setAsideCount())
+                .isZero();
+        pass(2_000);
+
+        assertThat(follower.values().timers()).isOne();
+    }
+
+    @Test
+    void aRestartScansOnlyIfTheReleaseOrTheSnapshotHasChanged() {
+        Image<?> image = image(100, key -> false);
+
+        assertThat(decodedByAStart(STRICT, image, List.of())).isEqualTo(200);
+        assertThat(decodedByAStart(STRICT, image, List.of())).isZero();
+        assertThat(decodedByAStart(LENIENT, image, List.of())).isEqualTo(200);
+        assertThat(decodedByAStart(STRICT, image, List.of())).isEqualTo(200);
+        snapshotChecksum++;
+        assertThat(decodedByAStart(STRICT, image, List.of())).isEqualTo(200);
+        assertThat(decodedByAStart(STRICT, image, List.of())).isZero();
+        note = note.substring(1);
+        assertThat(decodedByAStart(STRICT, image, List.of())).isEqualTo(200);
+    }
+
+    @Test
+    void aReplayNeedsOneScanIfAnyResultIsOfAnotherRelease() {
+        Image<?> image = image(100, key -> false);
+        Member own = new Member("g", LEADER, STRICT, image, new EntityScans());
+        List<Entry> log = new ArrayList<>(List.of(own.describe(), own.commit(put(102, "k0", 2))));
+        decodedByAStart(STRICT, image, List.of());
+        assertThat(decodedByAStart(STRICT, image, log)).isZero();
+
+        Member other = leader(own.core.appliedState().image());
+        log.add(other.commit(put(103, "k1", 2)));
+        own.driver.receive(new MachineMessage.Committed(log.subList(2, 3), false));
+        log.add(own.commit(put(104, "k2", 2)));
+
+        assertThat(decodedByAStart(STRICT, image, log)).isEqualTo(200);
+        assertThat(decodedByAStart(STRICT, image, log)).isZero();
+        assertThat(decodedByAStart(STRICT, image, List.of()))
+                .as("a state before the one that was scanned")
+                .isEqualTo(200);
+    }
+
+    @Test
+    void resultsNameNoReleaseWhileARollbackIsPossible() {
+        members = Members.voting(List.of(LEADER, FOLLOWER)).withFeatureLevel(FeatureLevel.LOGGED_RESULTS);
+        Image<?> image = image(100, key -> false);
+        Member own = new Member("g", LEADER, STRICT, image, new EntityScans());
+        List<Entry> log = List.of(own.describe(), own.commit(put(102, "k0", 2)));
+        decodedByAStart(STRICT, image, List.of());
+
+        assertThat(decodedByAStart(STRICT, image, log)).isEqualTo(200);
+    }
+
+    @Test
+    void onlyASnapshotWithoutResultsOfAnotherReleaseIsNoted() {
+        for (int release : new int[] {STRICT, LENIENT}) {
+            Image<?> image = image(100, key -> false);
+            Member leader = new Member("g", LEADER, release, image, new EntityScans());
+            Member follower = follower(STRICT, image);
+            pass(200);
+            follower.driver.receive(
+                    new MachineMessage.Committed(List.of(leader.describe(), leader.commit(put(102, "k0", 2))), false));
+
+            assertThat(decodedByAStart(STRICT, follower.stopWithASnapshot(), List.of()))
+                    .isEqualTo(release == STRICT ? 0 : 200);
+        }
+    }
+
+    @Test
+    void anInstalledSnapshotIsScannedWhateverWasNoted() {
+        Image<?> image = image(100, key -> false);
+        decodedByAStart(STRICT, image, List.of());
+        replaysUntil = 101;
+        Member follower = follower(STRICT, image);
+
+        follower.driver.receive(new MachineMessage.Restore(follower.own(image(101, "k7"::equals))));
+        pass(200);
+
+        assertThat(follower.finding()).contains("k7");
+    }
+
+    @Test
+    void aFindingIsReportedAfterEachRestart() {
+        for (int number : new int[] {-1, ONLY_TIMER_UNREADABLE}) {
+            Image<?> image = image(100, "k7"::equals, number);
+            decodedByAStart(STRICT, image, List.of());
+
+            assertThat(decodedByAStart(STRICT, image, List.of())).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aValueThatAQueryCannotReadWithdrawsTheNote() {
+        decodedByAStart(STRICT, image(100, key -> false), List.of());
+        Member follower = follower(STRICT, image(100, "k7"::equals));
+        pass(200);
+        assertThat(follower.finding()).isEmpty();
+
+        follower.driver.receive(new MachineMessage.Read(0, read -> ((Entities<?>) read.state()).find("k7")));
+
+        assertThat(note).isEmpty();
+    }
+
+    @Test
+    void aStartWaitsForItsDigestForTenSeconds() {
+        Image<?> image = image(100, key -> false);
+        decodedByAStart(STRICT, image, List.of());
+        for (boolean arrives : new boolean[] {true, false}) {
+            hasDigest = false;
+            decoded = 0;
+            Member follower = follower(STRICT, image);
+            pass(9_000);
+            assertThat(followersNode.running()).containsExactly("g");
+            hasDigest = arrives;
+            pass(2_000);
+
+            assertThat(decoded).isEqualTo(arrives ? 0 : 200);
+            assertThat(followersNode.running()).isEmpty();
+            follower.stop();
+        }
+    }
+
+    /** Runs the follower from a snapshot and a log until its scans have ended. */
+    private int decodedByAStart(int release, Image<?> snapshot, List<Entry> log) {
+        decoded = 0;
+        replaysUntil = snapshot.last().index() + log.size();
+        Member follower = follower(release, snapshot);
+        pass(200);
+        follower.driver.receive(new MachineMessage.Committed(log, false));
+        pass(200);
+        assertThat(followersNode.running()).isEmpty();
+        follower.stop();
+        replaysUntil = 0;
+        return decoded;
+    }
+
+    @Test
     void aReplicaThatStaysBehindIsScannedAllTheSame() {
         assertThat(behindFor(125).finding()).contains("k999");
     }
@@ -210,9 +388,10 @@ final class UnreadableEntitiesTest {
         Member follower = follower(STRICT, image);
         follower.driver.receive(new MachineMessage.Committed(List.of(leader.describe()), false));
         wallMillis = 60_000;
+        long next = image.last().index() + 2;
         for (int n = 0; n < 2 * seconds; n++) {
             follower.driver.receive(
-                    new MachineMessage.Committed(List.of(leader.commit(put(5_002L + n, "k0", 1))), false));
+                    new MachineMessage.Committed(List.of(leader.commit(put(next + n, "k0", 1))), false));
             pass(500);
         }
         return follower;
@@ -357,10 +536,11 @@ final class UnreadableEntitiesTest {
         Image<?> image = image(1, key -> true);
         Member leader = leader(image);
         List<Entry> log = List.of(leader.describe(), leader.commit(put(3, "k0", 1)), leader.commit(put(4, "k1", -1)));
+        replaysUntil = 4;
         Member follower = follower(STRICT, image);
-        follower.core.serveReadsFrom(4);
         pass(100);
-        assertThat(follower.finding()).contains("(count 1, first \"k0\")");
+        assertThat(followersNode.running()).as("before the replay").containsExactly("g");
+        assertThat(decoded).isZero();
 
         follower.driver.receive(new MachineMessage.Committed(log, false));
         pass(200);
@@ -502,7 +682,22 @@ final class UnreadableEntitiesTest {
         }
     }
 
-    private final class Member implements ReplicaHost {
+    /** Counts what the follower decodes. */
+    private Codec observed(Codec target) {
+        return (Codec) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Codec.class}, (proxy, method, arguments) -> {
+                    decoded += method.getName().startsWith("decode") ? 1 : 0;
+                    try {
+                        return method.getName().equals("decodingDigest") && !hasDigest
+                                ? ""
+                                : method.invoke(target, arguments);
+                    } catch (InvocationTargetException thrown) {
+                        throw thrown.getCause();
+                    }
+                });
+    }
+
+    private final class Member implements ReplicaHost, ScanNotes {
         final Machine<Entities<Value>> core;
         final MachineDriver driver;
         final List<LogMessage> toLog = new ArrayList<>();
@@ -513,10 +708,12 @@ final class UnreadableEntitiesTest {
         private long wakeAt = Deadline.NEVER;
 
         Member(String group, Peer self, int number, @Nullable Image<?> image, EntityScans node) {
-            release = new Redeployment(codec, number);
-            files = self.equals(FOLLOWER) ? followersFiles : null;
+            boolean follows = self.equals(FOLLOWER);
+            release = follows ? observed(new Redeployment(codec, number)) : new Redeployment(codec, number);
+            files = follows ? followersFiles : null;
             var blueprint = new Blueprint<>(group, self, folds, release, MachineSettings.DEFAULT);
             core = image == null ? Machine.withoutState(blueprint) : Machine.restored(blueprint, own(image));
+            core.serveReadsFrom(follows ? replaysUntil : 0);
             driver = new MachineDriver(
                     new ReplicaId(group, ID, self),
                     core,
@@ -524,8 +721,29 @@ final class UnreadableEntitiesTest {
                     node,
                     this,
                     Runnable::run,
-                    null);
+                    Runnable::run,
+                    null,
+                    follows ? this : ScanNotes.NONE,
+                    new SnapshotId(self, core.applied().index(), snapshotChecksum));
             driver.start();
+        }
+
+        @Override
+        public String read() {
+            return note;
+        }
+
+        @Override
+        public void write(String next) {
+            note = next;
+        }
+
+        Image<?> stopWithASnapshot() {
+            driver.receive(new SnapshotsMessage.TakeNow());
+            driver.receive(
+                    new SnapshotsMessage.TakeEnded(core.applied().index(), true, OptionalLong.of(++snapshotChecksum)));
+            stop();
+            return core.appliedState().image();
         }
 
         /** The same rows, in a table that this release decodes. */

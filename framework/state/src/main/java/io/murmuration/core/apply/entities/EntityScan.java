@@ -9,6 +9,7 @@ import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.IndexCheck;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -25,7 +26,8 @@ public final class EntityScan implements AutoCloseable {
     private final RowCodec codec;
     private final IndexCheck indices;
     private final Predicate<byte[]> declared;
-    private final RowCursor rows;
+    private RowCursor rows;
+    private byte @Nullable [] lastKey;
 
     /**
      * The result of one slice.
@@ -56,6 +58,7 @@ public final class EntityScan implements AutoCloseable {
             for (Row row = rows.next();
                     row != null && (CellKeys.holdsValue(row.key()) || indices.needs(row.key()));
                     row = rows.next()) {
+                lastKey = row.key();
                 String error = whyUnreadable(row);
                 if (error != null) {
                     indices.skip(row.key());
@@ -70,6 +73,17 @@ public final class EntityScan implements AutoCloseable {
         } catch (TableFailed failure) {
             return new Slice(unreadable, first, true, failure);
         }
+    }
+
+    /**
+     * Continues after {@link #close} in a later version of the table. Returns false if it compares indices, which match
+     * their rows only within one version.
+     */
+    public boolean resumeIn(RowTable later) {
+        if (indices.isEmpty()) {
+            rows = later.unwatchedCursor(lastKey == null ? new byte[0] : Arrays.copyOf(lastKey, lastKey.length + 1));
+        }
+        return indices.isEmpty();
     }
 
     /** The indices that differ from their rows, once the scan has ended without a failure. */

@@ -19,6 +19,7 @@ public final class EventScan {
     private long next;
     private long unreadable;
     private long afterUnreadable;
+    private boolean failed;
 
     /** Covers the events that the feed retains now. */
     public EventScan(FeedRows feed) {
@@ -51,8 +52,14 @@ public final class EventScan {
             }
         } catch (TableFailed closedOrCorrupt) {
             // The replica notices it when it needs such a row.
+            failed = true;
         }
         next = end;
+    }
+
+    /** Whether the events have ended early. */
+    public boolean hasFailed() {
+        return failed;
     }
 
     /** At most this many unreadable events are still retained. It is 0 only if none is. */

@@ -121,7 +121,7 @@ public final class UnreadableValues {
         if (counters == null) {
             return () -> found.search(state, blueprint.machine(), blueprint.codec(), cancelled);
         }
-        found.rows = new ValueRows(Objects.requireNonNull(core.appliedState().table()), counters);
+        found.rows = new ValueRows(Objects.requireNonNull(core.appliedState().table()), counters, tables.timers);
         Consumer<BooleanSupplier> first = found.nextSlice(core);
         return () -> {
             first.accept(cancelled);
@@ -153,6 +153,16 @@ public final class UnreadableValues {
         if (rows != null) {
             rows.close();
         }
+    }
+
+    /** Takes up the rows that it has given up, in the present state. Returns false if it would miss some. */
+    public boolean resumeIn(AppliedState<?> state) {
+        return Objects.requireNonNull(rows).resumeIn(Objects.requireNonNull(state.table()), state.managed().timers);
+    }
+
+    /** Whether the table has failed, so that some values were not checked. */
+    public boolean hasFailed() {
+        return (rows != null && rows.hasFailed()) || (events != null && events.hasFailed());
     }
 
     /** Returns a job that checks rows or events until its time is up. It must run once, on any thread. */

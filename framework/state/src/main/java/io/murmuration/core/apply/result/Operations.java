@@ -70,5 +70,8 @@ final class Operations {
     /** Why the leader has refused a request for a size. It tells observers and comparisons not to run that fold. */
     static final int REFUSAL = 18;
 
+    /** The {@link ResultOrigins#markOf mark} of the leader's release. Needs feature level 8. */
+    static final int RELEASE = 19;
+
     private Operations() {}
 }

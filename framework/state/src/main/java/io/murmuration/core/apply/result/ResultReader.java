@@ -61,6 +61,7 @@ public final class ResultReader {
     private @Nullable String refusal;
     private @Nullable CalledFold called;
     private int calledEffects;
+    private int release = ResultOrigins.UNKNOWN;
 
     /** Stands for the value of an action, which is stored as it was logged. */
     private enum Undecoded implements Command<Void> {
@@ -128,6 +129,7 @@ public final class ResultReader {
             case Operations.EMIT -> act(new Action.Emit(in.text(), Undecoded.VALUE), in.encoded());
             case Operations.PUBLISH -> act(new Action.Publish(in.text(), Undecoded.VALUE), in.encoded());
             case Operations.CONTENTS -> contents = in.number();
+            case Operations.RELEASE -> release = (int) in.number();
             case Operations.TIMER -> timer = in.text();
             case Operations.REFUSAL -> refusal = in.text();
             case Operations.COMMAND -> command = in.encoded();
@@ -137,6 +139,11 @@ public final class ResultReader {
                 throw FoldFailed.unreadableResult(
                         group(), next.index(), new Codec.CodecException("its operation " + code + " is unknown", null));
         }
+    }
+
+    /** The mark of the release that has written the result, once that is read. */
+    public int release() {
+        return release;
     }
 
     /** The cell before the edit at a position. It remains valid until the next entry is applied. */

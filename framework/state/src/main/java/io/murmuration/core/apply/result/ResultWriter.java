@@ -180,6 +180,10 @@ public final class ResultWriter {
     }
 
     private void writeOrigin(RowOutput out, PreparedEntry next, Change change) {
+        int release = state.rules().storesDigests() ? ResultOrigins.markOf(codec) : ResultOrigins.UNKNOWN;
+        if (release != ResultOrigins.UNKNOWN) {
+            out.number(Operations.RELEASE).number(Integer.toUnsignedLong(release));
+        }
         if (next.timer() != null) {
             out.number(Operations.TIMER).text(next.timer().key());
         }

@@ -30,6 +30,7 @@ public final class RowTimers implements Timers {
 
     private TimerList setAside;
     private long sequence;
+    private long moves;
 
     public RowTimers(ManagedRows rows, RowCounters.OfTimers counters) {
         this.rows = rows;
@@ -70,7 +71,13 @@ public final class RowTimers implements Timers {
 
     @Override
     public void hold(Timer timer, @Nullable Hold hold) {
+        moves++;
         put(unlist(timer.key()), withHold(timer, hold));
+    }
+
+    /** How often this replica has moved a timer to another list. */
+    long moves() {
+        return moves;
     }
 
     private static Timer withHold(Timer timer, @Nullable Hold hold) {

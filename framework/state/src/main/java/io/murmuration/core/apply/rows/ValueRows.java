@@ -1,10 +1,12 @@
 package io.murmuration.core.apply.rows;
 
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCounters;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -20,13 +22,37 @@ public final class ValueRows {
 
     private final Map<RowKind, RowCursor> cursors = new EnumMap<>(RowKind.class);
 
+    /** For each kind that has not ended, the key at which its unread rows begin. */
+    private final Map<RowKind, byte[]> positions = new EnumMap<>(RowKind.class);
+
+    private final long timerMoves;
+    private boolean failed;
+
     /** Captures the rows on the Machine's thread, without blocking. */
-    public ValueRows(RowTable table, RowCounters counters) {
+    public ValueRows(RowTable table, RowCounters counters, Timers timers) {
         long newest = table.backing() == null ? 0 : counters.keys().end() - NEWEST_KEY_BYTES;
         long position = Math.max(newest, counters.keys().retainedFrom());
-        cursors.put(RowKind.TIMER, table.unwatchedCursor(RowKind.TIMER.key(0)));
-        cursors.put(RowKind.EFFECT, table.unwatchedCursor(RowKind.EFFECT.key(0)));
-        cursors.put(RowKind.KEY, table.unwatchedCursor(RowKind.KEY.key(position)));
+        positions.put(RowKind.TIMER, RowKind.TIMER.key(0));
+        positions.put(RowKind.EFFECT, RowKind.EFFECT.key(0));
+        positions.put(RowKind.KEY, RowKind.KEY.key(position));
+        timerMoves = ((RowTimers) timers).moves();
+        open(table);
+    }
+
+    private void open(RowTable table) {
+        positions.forEach((kind, from) -> cursors.put(kind, table.unwatchedCursor(from)));
+    }
+
+    /**
+     * Continues after {@link #close} in a later version of the table, on the Machine's thread. Returns false if a timer
+     * may have moved from the unread rows to the others.
+     */
+    public boolean resumeIn(RowTable later, Timers timers) {
+        if (positions.containsKey(RowKind.TIMER) && ((RowTimers) timers).moves() != timerMoves) {
+            return false;
+        }
+        open(later);
+        return true;
     }
 
     /**
@@ -41,9 +67,11 @@ public final class ValueRows {
                 Row row = cursor.next();
                 if (row == null || !kind.includes(row)) {
                     cursors.remove(kind);
+                    positions.remove(kind);
                     cursor.close();
                     continue;
                 }
+                positions.put(kind, Arrays.copyOf(row.key(), row.key().length + 1));
                 each.accept(row);
                 if (timeIsUp.getAsBoolean()) {
                     return;
@@ -51,12 +79,18 @@ public final class ValueRows {
             }
         } catch (TableFailed closedOrCorrupt) {
             // What was read until then is valid.
+            failed = true;
             close();
         }
     }
 
     public boolean hasEnded() {
         return cursors.isEmpty();
+    }
+
+    /** Whether the rows have ended early. */
+    public boolean hasFailed() {
+        return failed;
     }
 
     /** Releases the table's files before the end. */
