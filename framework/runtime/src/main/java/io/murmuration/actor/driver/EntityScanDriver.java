@@ -336,11 +336,18 @@ final class EntityScanDriver {
     }
 
     private void noteOutcome(boolean unreadable) {
-        if (unreadable || values.hasFailed() || hasMismatch()) {
+        if (unreadable || values.hasFailed() || hasMismatch() || isCorrupt()) {
             clean.doubt();
         } else if (scan == null && !values.isRunning()) {
             clean.step();
         }
+    }
+
+    /** Only a scan would find the block again after a restart. */
+    private boolean isCorrupt() {
+        RowTable table = core.appliedState().table();
+        Backing disk = table == null ? null : table.backing();
+        return disk != null && !disk.damage().isEmpty();
     }
 
     private Adoption adoption() {

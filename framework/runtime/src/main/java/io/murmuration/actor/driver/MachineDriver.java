@@ -183,6 +183,7 @@ public final class MachineDriver implements Port {
         Backing disk = backing();
         TableFailed failure = disk == null ? null : disk.failure();
         if (failure != null) {
+            clean.doubt();
             throw failure;
         }
         if (files != null && disk != null) {
