@@ -398,7 +398,7 @@ final class DeliveredEffects implements Closeable {
             output.line("They are listed in %s, each with its outcome and advice:", list);
         }
         advise(output, Advice.AUTOMATIC, "\"release --outcomes\" keeps them from being delivered again.");
-        advise(output, Advice.DECIDE, "after \"release --outcomes\", a repetition waits in \"murmuration effects\".");
+        advise(output, Advice.DECIDE, "after \"release --outcomes\", a repetition waits for your decision.");
         advise(output, Advice.REVERSE, "the restored state does not know of them, so reverse them if necessary.");
         advise(output, Advice.NONE, "they are delivered again with the same ids.");
         advise(output, Advice.MANUAL, "compare them with the held work before you release it.");

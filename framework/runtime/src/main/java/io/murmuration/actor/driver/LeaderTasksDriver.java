@@ -250,7 +250,7 @@ final class LeaderTasksDriver implements LeaderPort {
                 .warn(
                         "[{} machine] {}{}",
                         replica.label(),
-                        Printable.of(sentence),
+                        Printable.of(Remedy.named(sentence, replica.group())),
                         unreported == 0 ? "" : " suppressed=" + unreported,
                         Printable.failure(cause));
         unreported = 0;

@@ -95,7 +95,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
         this.hasEntities = machine.options().entities();
         this.evaluator = new QueryEvaluator(group, machine);
         this.codec = codec;
-        this.pages = new PendingPages(machine, codec);
+        this.pages = new PendingPages(group, machine, codec);
         this.streams = new WatchStreams<>(group, gateway::tell, settings.watchBytesMax());
         handle.stopped().thenAccept(streams::stop);
     }

@@ -12,6 +12,7 @@ import io.murmuration.core.apply.rows.RowPage;
 import io.murmuration.core.apply.rows.RowTimers;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.StateMachine;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Cuts pages from a copy of a Machine's timers and effects. It decodes their values, so it runs on a caller's thread.
  */
-record PendingPages(StateMachine<?> machine, Codec codec) {
+record PendingPages(String group, StateMachine<?> machine, Codec codec) {
     private static final Comparator<Position> ORDER =
             Comparator.comparingLong(Position::number).thenComparing(Position::id);
 
@@ -183,7 +184,7 @@ record PendingPages(StateMachine<?> machine, Codec codec) {
                 Duration.ofMillis(effect.ageMillis(pending.elapsedMillis(), pending.wallClockMillis())),
                 ahead,
                 failing == null ? 0 : failing.attempts(),
-                unreadable != null || failing == null ? unreadable : failing.error());
+                unreadable != null || failing == null ? unreadable : Remedy.named(failing.error(), group));
     }
 
     /** The round trip through UTF-8 replaces unpaired surrogates, which many JSON parsers refuse. */

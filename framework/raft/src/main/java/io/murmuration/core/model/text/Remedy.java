@@ -32,6 +32,11 @@ public final class Remedy {
         return command("effects discard " + id + " --confirm " + GROUP);
     }
 
+    /** {@return the quoted command that completes an effect without its handler} */
+    public static String completeEffect(Object id) {
+        return command("effects complete " + id + " --confirm " + GROUP);
+    }
+
     /** {@return the quoted command that ends the hold of some kinds of work} */
     public static String release(String kinds) {
         return command("release " + kinds + " --confirm " + GROUP);

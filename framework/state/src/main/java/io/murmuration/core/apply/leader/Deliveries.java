@@ -500,7 +500,7 @@ final class Deliveries {
         if (match.verdict() == Verdict.ASK) {
             head.waits = Math.min(head.waits + 1, Long.SIZE);
             head.resultWaits = false;
-            retryLater(head, match.question(), null, now);
+            retryLater(head, match.question(head.id), null, now);
         } else if (inFlight.admits(head.account, bytes)) {
             head.waits = Math.min(head.waits + 1, Long.SIZE); // If its result is refused, the retries back off.
             head.hold(bytes);

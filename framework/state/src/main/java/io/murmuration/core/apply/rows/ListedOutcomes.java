@@ -5,6 +5,7 @@ import io.murmuration.core.apply.tables.EffectBacklog;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState.Effect;
 import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.internal.KeyPrefixes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -83,7 +84,7 @@ public final class ListedOutcomes {
         }
 
         /** Says why the effect waits, as a clause. */
-        public String question() {
+        public String question(UUID effect) {
             String why;
             if (outcome == null) {
                 why = "its timer may have fired after the end of the archive";
@@ -95,8 +96,8 @@ public final class ListedOutcomes {
                 why = "its value differs from that of the undone effect " + outcome.id();
             }
             return "it waits for a decision, because " + why
-                    + ". Deliver it with \"murmuration effects retry ID\", or skip its handler with \"murmuration"
-                    + " effects complete ID\"";
+                    + ". Deliver it with " + Remedy.command("effects retry " + effect) + ", or skip its handler with "
+                    + Remedy.completeEffect(effect);
         }
     }
 
