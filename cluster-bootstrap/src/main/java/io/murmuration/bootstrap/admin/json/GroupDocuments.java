@@ -103,7 +103,7 @@ public interface GroupDocuments {
             int total,
             @Nullable String next,
             List<T> items,
-            @Nullable String hold) {}
+            @JsonInclude(NON_NULL) @Nullable String hold) {}
 
     record TimerItem(
             String id,
