@@ -141,13 +141,14 @@ final class HandledRejectionsTest {
         LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
         IntStream.range(0, 20).forEach(each -> leader.run("a", "send b > " + HANDLES));
         leader.fillHeap(0); // lowers the bound below what is kept
+        leader.run("a", "send b > " + HANDLES); // takes the partition's part of the reserve
         leader.run("a", "send b > " + HANDLES);
         leader.run("b", "timer t 0 > " + HANDLES);
-        assertThat(timers(leader)).hasSize(21);
+        assertThat(timers(leader)).hasSize(22);
         assertThat(leader.replica.pending().effects()).hasSize(1);
 
         deployFixAndRetry(leader);
         leader.endBackoffs();
-        assertThat(leader.valueOf("b")).isEqualTo(22);
+        assertThat(leader.valueOf("b")).isEqualTo(23);
     }
 }

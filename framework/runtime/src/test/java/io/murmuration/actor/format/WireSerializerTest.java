@@ -92,7 +92,7 @@ class WireSerializerTest {
     void refusesAnUnknownVersionAndNamesManifestAndVersion() {
         WireSamples.wires().forEach((label, wire) -> {
             byte[] bytes = serializer.toBinary(wire);
-            for (byte version : new byte[] {0, 9, -1}) {
+            for (byte version : new byte[] {0, 99, -1}) {
                 bytes[0] = version;
 
                 assertThatThrownBy(() -> serializer.fromBinary(bytes, serializer.manifest(wire)))
