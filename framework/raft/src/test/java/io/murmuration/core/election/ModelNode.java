@@ -347,7 +347,8 @@ final class ModelNode implements Effect.Port {
 
     @Override
     public void handOver(long term, HandOverStep step) {
-        throw new AssertionError("Nobody hands over here: " + step);
+        // The list of stalled voters only informs Log.
+        assertThat(step).as("nobody hands over here").isInstanceOf(HandOverStep.Stalled.class);
     }
 
     @Override
