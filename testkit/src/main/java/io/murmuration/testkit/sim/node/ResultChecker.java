@@ -171,6 +171,8 @@ final class ResultChecker implements FoldInterceptor {
                 Evaluation fold = environment.leaderFolds().committed(node, entry);
                 expected.put(entry.index(), fold);
                 node.scans().committed(entry.index(), fold.release());
+            } else {
+                node.scans().committedWithoutResult(entry.index());
             }
         }
     }

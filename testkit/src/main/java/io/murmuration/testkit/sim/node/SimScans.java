@@ -48,6 +48,11 @@ final class SimScans implements ScanNotes {
         releasesOfResults.put(index, release);
     }
 
+    /** After a rollback of the group, an index can have another entry. */
+    void committedWithoutResult(long index) {
+        releasesOfResults.remove(index);
+    }
+
     void installed(long index) {
         installs.add(new Install(index, passed.size()));
     }
