@@ -10,7 +10,7 @@ import io.murmuration.sharding.ShardedGroup;
 
 /** A release of the ledger that credits each fee twice. Its replies and events look right. */
 final class BadRelease {
-    static final ShardedGroup<?> SERVICE = DemoNode.service(BadRelease::transfer);
+    static final ShardedGroup<?> SERVICE = DemoNode.service(DemoNode.machine(BadRelease::transfer));
 
     private BadRelease() {}
 

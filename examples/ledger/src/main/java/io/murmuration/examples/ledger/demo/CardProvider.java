@@ -49,10 +49,11 @@ final class CardProvider implements AutoCloseable {
         HttpRequest request = HttpRequest.newBuilder(uri)
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
-        return HTTP.sendAsync(request, HttpResponse.BodyHandlers.discarding()).thenAccept(response -> {
+        return HTTP.sendAsync(request, HttpResponse.BodyHandlers.discarding()).thenApply(response -> {
             if (response.statusCode() != 204) {
                 throw new IllegalStateException("The provider has answered with " + response.statusCode() + ".");
             }
+            return new Subscription.Paid(charge.tenant());
         });
     }
 

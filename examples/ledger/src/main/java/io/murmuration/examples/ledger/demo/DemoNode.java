@@ -9,24 +9,33 @@ import io.murmuration.examples.ledger.Tenant.Transfer;
 import io.murmuration.examples.ledger.auth.Tokens;
 import io.murmuration.examples.ledger.demo.Subscription.Charge;
 import io.murmuration.http.HttpApi;
+import io.murmuration.machine.Entities;
 import io.murmuration.machine.Rows;
+import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.jvm.JvmChild;
 
 /** Runs a node of the ledger until the demo exits. */
 final class DemoNode {
-    static final ShardedGroup<?> SERVICE = service(Tenant::transfer);
+    static final ShardedGroup<?> SERVICE = service(machine());
     static final String UNSCOPED = "demo.unscoped";
     static final String BAD_RELEASE = "demo.bad-release";
 
     private DemoNode() {}
 
+    static StateMachine<Entities<Tenant>> machine() {
+        return machine(Tenant::transfer);
+    }
+
     /** The ledger, with a subscription for each tenant. */
-    static ShardedGroup<?> service(Rows.Fold<Tenant, Transfer, String> transfer) {
-        var machine = Ledger.builder(transfer)
+    static StateMachine<Entities<Tenant>> machine(Rows.Fold<Tenant, Transfer, String> transfer) {
+        return Ledger.builder(transfer)
                 .kind("subscriptions", Subscription.kind())
                 .emitting(Charge.class)
                 .build();
+    }
+
+    static ShardedGroup<?> service(StateMachine<Entities<Tenant>> machine) {
         return Ledger.service(machine, 3)
                 .handling(Charge.class, CardProvider::send)
                 .onRole("ledger");

@@ -8,7 +8,7 @@ import io.murmuration.machine.Meta;
 import java.time.Duration;
 import java.time.Instant;
 
-/** What a tenant pays for the ledger. A timer charges its card for each period, and catches up after an outage. */
+/** What a tenant pays for the ledger. A timer charges its card, and each payment schedules the next one. */
 record Subscription(Instant since, int periods) {
     static final Duration PERIOD = Duration.ofSeconds(3);
 
@@ -20,12 +20,15 @@ record Subscription(Instant since, int periods) {
 
     record Renew(String tenant) implements Change, Command<Void> {}
 
+    record Paid(String tenant) implements Change, Command<Void> {}
+
     record Charge(String tenant, int period) {}
 
     static EntityBuilder<Subscription> kind() {
         return Entities.startingFrom(new Subscription(Instant.EPOCH, 0), Change.class, Change::tenant)
                 .on(Subscribe.class, Subscription::subscribe)
-                .on(Renew.class, Subscription::renew);
+                .on(Renew.class, Subscription::renew)
+                .on(Paid.class, Subscription::paid);
     }
 
     private Applied<Subscription, Void> subscribe(Subscribe subscribe, Meta meta) {
@@ -35,10 +38,12 @@ record Subscription(Instant since, int periods) {
     }
 
     private Applied<Subscription, Void> renew(Renew renew, Meta meta) {
-        int period = periods + 1;
-        Duration left = Duration.between(meta.time(), since.plus(PERIOD.multipliedBy(period + 1L)));
-        return Applied.of(new Subscription(since, period))
-                .emit("card", new Charge(renew.tenant, period))
-                .schedule("renew", left.isNegative() ? Duration.ZERO : left, renew);
+        return Applied.of(new Subscription(since, periods + 1)).emit("card", new Charge(renew.tenant, periods + 1));
+    }
+
+    /** It catches up after an outage. */
+    private Applied<Subscription, Void> paid(Paid paid, Meta meta) {
+        Duration left = Duration.between(meta.time(), since.plus(PERIOD.multipliedBy(periods + 1L)));
+        return Applied.of(this).schedule("renew", left, new Renew(paid.tenant));
     }
 }
