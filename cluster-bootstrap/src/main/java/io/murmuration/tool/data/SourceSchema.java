@@ -1,5 +1,6 @@
 package io.murmuration.tool.data;
 
+import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.data.release.TypeChanges;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.SchemaCheck;
@@ -33,6 +34,7 @@ final class SourceSchema {
     private TypeHistory history;
     private boolean described;
     private boolean imported;
+    private boolean hasFacts;
 
     /** The application must have entities. */
     SourceSchema(Application application) {
@@ -58,12 +60,20 @@ final class SourceSchema {
         history = history.withLossesOf(types.historyAfterLosses());
         described = true;
         imported |= stored.imported();
+        hasFacts |= stored.history().adopted().containsKey(DeclaredSchema.FACTS);
     }
 
     /** Describes the items, whose values this release has decoded; null if the source has no description. */
     @Nullable
     StoredSchema carried() {
-        StoredSchema schema = declared.with(declared.relations(), dropped).with(history);
+        // The facts need feature level 8, which the data of an earlier release must not gain on its way.
+        StoredSchema own = DeclaredSchema.of(
+                application.machine,
+                application.codec,
+                application.machine.options().version(),
+                hasFacts);
+        StoredSchema schema =
+                own.with(own.relations(), dropped).with(own.history().withLossesOf(history));
         return !described ? null : imported ? schema.asImported() : schema;
     }
 

@@ -9,7 +9,6 @@ import static io.murmuration.compatibility.release.ResultsWriter.TAIL;
 import static io.murmuration.compatibility.release.ResultsWriter.UNDONE;
 import static io.murmuration.compatibility.release.TreasuryRecording.TENANTS;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -130,9 +129,8 @@ final class ReleasedResultsIT {
     void restoresBothTimelinesLikeTheRelease(Release release) throws Exception {
         Path data = ReleasedData.extractResults(release, directory);
         for (String round : ROUNDS) {
-            assertThat(ResultsWriter.exportAt(data, round, directory))
-                    .usingCharset(UTF_8)
-                    .hasSameTextualContentAs(data.resolve(round + TablesWriter.EXPORT), UTF_8);
+            assertThat(TablesWriter.comparable(ResultsWriter.exportAt(data, round, directory)))
+                    .isEqualTo(TablesWriter.comparable(data.resolve(round + TablesWriter.EXPORT)));
         }
     }
 

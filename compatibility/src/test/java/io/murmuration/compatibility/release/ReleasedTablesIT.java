@@ -4,11 +4,9 @@ import static io.murmuration.compatibility.release.FixtureCluster.murmuration;
 import static io.murmuration.compatibility.release.FixtureNode.NAMES;
 import static io.murmuration.compatibility.release.FixtureNode.join;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
-import static org.assertj.core.api.Assertions.linesOf;
 import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Feed;
@@ -107,7 +105,7 @@ final class ReleasedTablesIT {
             murmuration("check-release", backups.resolve(name), definition);
             murmuration("export", backups.resolve(name), "--out=" + export, definition);
 
-            assertThat(export).usingCharset(UTF_8).hasSameTextualContentAs(released, UTF_8);
+            assertThat(TablesWriter.comparable(export)).isEqualTo(TablesWriter.comparable(released));
             Path again = TablesWriter.importAndExport(name, released, directory);
             assertThat(lines(again, false)).isEqualTo(lines(backups.resolve(name + TablesWriter.SECOND_EXPORT), false));
             // The import of 0.4.0 lost the records of projections.
@@ -116,7 +114,7 @@ final class ReleasedTablesIT {
     }
 
     private static List<String> lines(Path export, boolean ofProjections) {
-        return linesOf(export, UTF_8).stream()
+        return TablesWriter.comparable(export).stream()
                 .filter(line -> line.startsWith("{\"record\":\"projection\"") == ofProjections)
                 .toList();
     }

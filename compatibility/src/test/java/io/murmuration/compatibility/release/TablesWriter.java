@@ -13,6 +13,7 @@ import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.assertj.core.api.Assertions;
 import org.awaitility.Awaitility;
 
 /**
@@ -207,5 +209,12 @@ final class TablesWriter {
         Path backup = directory.resolve(name);
         murmuration("backup", "--url=" + ports.urls(), option + name, "--out=" + backup);
         murmuration("export", backup, "--out=" + directory.resolve(name + EXPORT), EXPORTED.get(name));
+    }
+
+    /** The lines of an export, without the value of the one hash that covers more types than it does in 0.5.0. */
+    static List<String> comparable(Path export) {
+        return Assertions.linesOf(export, StandardCharsets.UTF_8).stream()
+                .map(line -> line.replaceFirst("(fingerprint\\\\t\\*~)\\p{XDigit}{8}", "$1"))
+                .toList();
     }
 }

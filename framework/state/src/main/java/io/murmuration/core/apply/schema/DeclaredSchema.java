@@ -36,7 +36,7 @@ public final class DeclaredSchema {
     }
 
     /** Only feature level 8 has the {@link #FACTS}. */
-    static StoredSchema of(StateMachine<?> machine, Codec codec, int version, boolean withFacts) {
+    public static StoredSchema of(StateMachine<?> machine, Codec codec, int version, boolean withFacts) {
         Kinds kinds = Kinds.of(
                 Objects.requireNonNull(EntityState.in(machine.initial())).schema());
         MachineOptions.Publishing feed = machine.options().publishing();
