@@ -3,7 +3,7 @@
 #   mvn -q install -DskipTests && mvn -q -f examples/starter package
 #   docker build -f deploy/Dockerfile -t inventory:1.0 .
 #
-# For your own service, change the first two COPY lines and the name of the jar.
+# For your own service, change the first two COPY lines and the name of the jar in the others.
 FROM eclipse-temurin:17-jre
 
 RUN useradd --system --uid 10001 --user-group --no-log-init murmuration \
@@ -12,6 +12,8 @@ RUN useradd --system --uid 10001 --user-group --no-log-init murmuration \
 COPY examples/starter/target/lib/ /app/lib/
 COPY examples/starter/target/inventory.jar /app/
 COPY cluster-bootstrap/target/murmuration-cluster-bootstrap-*-cli.jar /app/murmuration.jar
+# Shortens each start. docs/operations/tuning.md explains it.
+RUN java -cp /app/inventory.jar io.murmuration.bootstrap.ClassArchive /app/jvm.options
 
 USER 10001
 VOLUME /data
@@ -26,5 +28,5 @@ EXPOSE 8081 17355 7626
 # 60% suits a memory limit of 2 GiB or more. docs/operations/memory.md has the formula.
 # With -XX:+ExitOnOutOfMemoryError, one command that asks for too much memory would end each leader in turn.
 # The exec form makes the JVM process 1, so that SIGTERM shuts the node down gracefully.
-ENTRYPOINT ["java", "-XX:MaxRAMPercentage=60", "-Dinventory.http.host=0.0.0.0", \
+ENTRYPOINT ["java", "@/app/jvm.options", "-XX:MaxRAMPercentage=60", "-Dinventory.http.host=0.0.0.0", \
             "-jar", "/app/inventory.jar"]

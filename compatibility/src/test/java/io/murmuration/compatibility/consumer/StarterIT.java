@@ -79,6 +79,53 @@ final class StarterIT {
 
     @Test
     @Tag("slow")
+    void theImageStartsFromAClassArchiveWhoseTrainingTouchesNoRealData() throws Exception {
+        project.maven("package", "-DskipTests", REPOSITORY);
+        String dockerfile = Files.readString(Project.STARTER.resolve("../../deploy/Dockerfile"));
+        String training = dockerfile
+                .lines()
+                .filter(line -> line.startsWith("RUN java "))
+                .findFirst()
+                .orElseThrow();
+        ProcessBuilder builder = project.command(List.of(
+                training.substring("RUN ".length()).replace("/app/", "target/").split(" ", -1)));
+        builder.environment()
+                .put("MURMURATION_DATA_DIR", project.resolve("real").toString());
+        builder.environment().put("MURMURATION_TLS_KEY", "missing.pem");
+        try (Child run = new Child(builder)) {
+            assertThat(run.awaitExit(0)).isEmpty();
+        }
+        assertThat(project.resolve("real")).doesNotExist();
+        assertThat(dockerfile).contains("ENTRYPOINT [\"java\", \"@/app/jvm.options\"");
+
+        try (Child node = project.java(
+                "@target/jvm.options",
+                "-Xlog:class+load:file=loaded",
+                "-jar",
+                "target/inventory.jar",
+                "--bootstrap",
+                "--node",
+                "n1",
+                "--members",
+                "n1",
+                "--addresses",
+                "n1=127.0.0.1:" + (port + 11),
+                "--data-dir",
+                "real",
+                "-Dinventory.http.port=" + (port + 1),
+                "-Dpekko.management.http.port=" + (port + 21))) {
+            node.awaitOutput("Listening on");
+            assertThat(Http.post(port + 1, "/items/bolt/restock/10")).isEqualTo("200 10");
+        }
+        List<String> loaded = Files.readAllLines(project.resolve("loaded"));
+        assertThat(loaded.stream()
+                        .filter(line -> line.contains("shared objects file"))
+                        .count())
+                .isGreaterThan(loaded.size() * 3L / 4);
+    }
+
+    @Test
+    @Tag("slow")
     void namesTheCauseWhenShadingDropsReferenceFiles() throws Exception {
         project.editPom("<resource>reference.conf<", "<resource>other.conf<");
         project.maven("package", "-Pshaded", "-DskipTests", REPOSITORY);

@@ -1,0 +1,117 @@
+package io.murmuration.bootstrap;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A program that prepares a faster start for the jars on its own class path:
+ *
+ * <pre>{@code
+ * java -cp service.jar io.murmuration.bootstrap.ClassArchive service.options
+ * java @service.options -jar service.jar
+ * }</pre>
+ *
+ * <p>It writes an archive of the classes that a node loads, and a file with the JVM option that uses it. The archive is
+ * an AOT cache from JDK 25, and a class-data archive before that. To find the classes, it runs a service of its own on
+ * loopback in a temporary directory, without the application's code, {@code application.conf} or environment variables.
+ *
+ * <p>Run it again when a jar or the JDK changes. A JVM ignores an archive of other jars.
+ *
+ * @since 0.6.0
+ */
+public final class ClassArchive {
+    private static final int AOT_CACHE_JDK = 25;
+    private static final int MINUTES_MAX = 5;
+
+    private ClassArchive() {}
+
+    /**
+     * Writes the options file, and the archive beside it. If that fails, the JVM exits with code 1 and leaves both as
+     * they were.
+     *
+     * @param arguments the path of the options file
+     * @throws InterruptedException if the thread is interrupted
+     */
+    public static void main(String[] arguments) throws InterruptedException {
+        if (arguments.length != 1 || arguments[0].startsWith("-")) {
+            System.err.println("Usage: java -cp JARS " + ClassArchive.class.getName() + " OPTIONS_FILE");
+            Runtime.getRuntime().exit(2);
+        }
+        try {
+            write(Path.of(arguments[0]).toAbsolutePath());
+        } catch (IOException failure) {
+            System.err.println("Cannot create a class archive for " + arguments[0] + ": " + failure);
+            Runtime.getRuntime().exit(1);
+        }
+    }
+
+    private static void write(Path options) throws IOException, InterruptedException {
+        boolean aot = Runtime.version().feature() >= AOT_CACHE_JDK;
+        Path archive = Path.of(options + (aot ? ".aot" : ".jsa"));
+        Path work = Files.createTempDirectory(options.resolveSibling(""), ".class-archive");
+        try {
+            train(work, aot ? "-XX:AOTCacheOutput=archive" : "-XX:ArchiveClassesAtExit=archive");
+            String quoted = '"' + archive.toString().replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+            Files.writeString(
+                    work.resolve("options"), (aot ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + quoted + "\n");
+            // Running JVMs have mapped the previous archive, so it must not be overwritten.
+            Files.move(work.resolve("archive"), archive, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(work.resolve("options"), options, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            try (Stream<Path> files = Files.walk(work)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    private static void train(Path work, String recording) throws IOException, InterruptedException {
+        Path log = work.resolve("log");
+        ProcessBuilder builder = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        recording,
+                        "-Xmx512m",
+                        "-Dconfig.file=" + Files.createFile(work.resolve("empty.conf")),
+                        "-cp",
+                        classPath(),
+                        TrainingRun.class.getName())
+                .directory(work.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        // They may name the data directory and the peers of a real node.
+        builder.environment().keySet().removeIf(name -> name.matches("MURMURATION_.*|.*JAVA_(TOOL_)?OPTIONS"));
+        Process run = builder.start();
+        try {
+            if (!run.waitFor(MINUTES_MAX, TimeUnit.MINUTES)
+                    || run.exitValue() != 0
+                    || !Files.exists(work.resolve("archive"))) {
+                throw new IOException("The training run has failed. Its output was:\n"
+                        + new String(Files.readAllBytes(log), Charset.defaultCharset()));
+            }
+        } finally {
+            run.destroyForcibly().waitFor();
+        }
+    }
+
+    private static String classPath() throws IOException {
+        var entries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .map(entry -> Path.of(entry).toAbsolutePath())
+                .toList();
+        for (Path entry : entries) {
+            if (Files.isDirectory(entry)) {
+                throw new IOException(
+                        "The class path has the directory " + entry + ", but the JVM archives only jars.");
+            }
+        }
+        return entries.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+    }
+}
