@@ -506,6 +506,21 @@ tests:
               description: "Run murmuration timers on this node."
       - {alertname: MurmurationTimersSetAside, eval_time: 8m, exp_alerts: []}
 
+  - name: An undone effect is not repeated
+    interval: 1m
+    input_series:
+      - series: 'murmuration_replicas_with_finding{kind="effects_not_repeated",node="n1",job="murmuration",instance="n1"}'
+        values: 0 0 1 1 1 0x10
+    alert_rule_test:
+      - alertname: MurmurationEffectsNotRepeated
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {job: murmuration, severity: warning}
+            exp_annotations:
+              summary: "After an undo, murmuration has not repeated effects that their receivers may have."
+              description: "Run murmuration effects, and reverse them if necessary."
+      - {alertname: MurmurationEffectsNotRepeated, eval_time: 8m, exp_alerts: []}
+
   - name: A hold is forgotten
     interval: 1m
     input_series:
@@ -519,7 +534,7 @@ tests:
           - exp_labels: {job: murmuration, kind: held, severity: warning}
             exp_annotations:
               summary: "Nodes of murmuration have held timers, effects or projections for 30 minutes."
-              description: "After your review, run murmuration release, or remove murmuration.hold if it is set."
+              description: "After your review, run murmuration release, with --outcomes after an undo. Then remove murmuration.hold if it is set."
       - {alertname: MurmurationWorkHeld, eval_time: 45m, exp_alerts: []}
 
   - name: Processes exit

@@ -393,13 +393,20 @@ groups:
           summary: "{{ $value }} groups on {{ $labels.instance }} have timers that wait for an operator."
           description: "Run murmuration timers on this node."
 
+      - alert: MurmurationEffectsNotRepeated
+        expr: max by (job) (max_over_time(murmuration_replicas_with_finding{kind="effects_not_repeated"}[2m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "After an undo, {{ $labels.job }} has not repeated effects that their receivers may have."
+          description: "Run murmuration effects, and reverse them if necessary."
+
       - alert: MurmurationWorkHeld
         expr: max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="held"}[2m])) > 0
         for: 30m
         labels: {severity: warning}
         annotations:
           summary: "Nodes of {{ $labels.job }} have held timers, effects or projections for 30 minutes."
-          description: "After your review, run murmuration release, or remove murmuration.hold if it is set."
+          description: "After your review, run murmuration release, with --outcomes after an undo. Then remove murmuration.hold if it is set."
 
       - alert: MurmurationUpgradePending
         expr: |

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmuration.AttemptLimit;
 import io.murmuration.Delivery;
 import io.murmuration.Group;
 import io.murmuration.GroupClient;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -68,6 +70,9 @@ final class UndoIT {
 
     /** The receiver ignores an id that it has seen. */
     private final Map<UUID, Charge> charged = new ConcurrentHashMap<>();
+
+    private final Set<UUID> refused = ConcurrentHashMap.newKeySet();
+    private volatile boolean unreachable;
 
     private final List<AutoCloseable> cleanup = new ArrayList<>();
     private AdminNodes nodes;
@@ -137,6 +142,29 @@ final class UndoIT {
                 .exits(0)
                 .out();
         assertThat(linesOf(gone, "murmuration restore ")).isEqualTo(restores);
+    }
+
+    @Test
+    void effectsStayHeldWithoutTheListAndAChargeThatWasGivenUpIsMade() throws Exception {
+        makeAMistake("n1", false);
+        unreachable = true;
+        await().atMost(LONG).until(() -> refused.size() > 2 * CUSTOMERS.size());
+        String printed = undo(timeOfMistake()).exits(0).out();
+        int lastOldPeriod = periodsOf("ann").size();
+        unreachable = false;
+        stopNodes();
+        run(linesOf(printed, "murmuration restore ").get(0));
+        start(node -> words(linesOf(printed, "n1: ").get(0).substring(4)));
+
+        CommandRun early = nodes.run(members, "release --confirm shop").exits(1);
+        assertThat(early.out() + early.err()).contains("Add --outcomes");
+        assertThat(isHeld()).isTrue();
+        assertThat(printed).contains("An attempt limit has given up");
+        run(linesOf(printed, "murmuration release").get(0));
+        await().atMost(LONG)
+                .until(() -> nodes.run(members, "effects --json").out().contains("--confirm shop --group shop"));
+        decide();
+        assertEachPeriodOnce(lastOldPeriod + 5);
     }
 
     @Test
@@ -286,7 +314,11 @@ final class UndoIT {
                     sharded
                             ? node.start(ShardedGroup.of("shop", machine(), new ShardSettings(2, 3))
                                     .handling(Charge.class, this::charge))
-                            : node.start(Group.of("shop", machine()).handling(Charge.class, this::charge)));
+                            : node.start(Group.of("shop", machine())
+                                    .handling(
+                                            Charge.class,
+                                            this::charge,
+                                            new AttemptLimit<>(1, (charge, error) -> new SetPrice(charge.id(), 0)))));
         }
         if (sharded) {
             nodes.run(members, "shards --wait --timeout=2m").exits(0);
@@ -300,6 +332,10 @@ final class UndoIT {
     }
 
     private CompletionStage<Void> charge(Charge charge, Delivery delivery) {
+        if (unreachable) {
+            refused.add(delivery.id());
+            return CompletableFuture.failedFuture(new IOException("The provider is unreachable."));
+        }
         charged.put(delivery.id(), charge);
         return CompletableFuture.completedFuture(null);
     }

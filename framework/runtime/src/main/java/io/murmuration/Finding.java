@@ -243,7 +243,13 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *
          * @since 0.6.0
          */
-        MEMBER_TOO_SLOW;
+        MEMBER_TOO_SLOW,
+        /**
+         * A restored group has not repeated effects that were undone, so their receivers may have what the state lacks.
+         *
+         * @since 0.6.0
+         */
+        EFFECTS_NOT_REPEATED;
 
         /**
          * Returns whether a problem of this kind concerns the replicas and their log, so that a rolling restart should
@@ -255,7 +261,8 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *     {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING}, {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE},
          *     {@link #UPGRADE_PENDING}, {@link #UPGRADE_FAILED}, {@link #UNREADABLE_VALUES}, {@link #INDEX_INVALID},
          *     {@link #INDEX_BLOCKED}, {@link #DISK_LOW}, {@link #DISK_FULL}, {@link #HELD}, {@link #UNDECLARED_DATA},
-         *     {@link #TIMERS_SET_ASIDE} and {@link #MEMBER_TOO_SLOW}, which accompanies {@link #MEMBER_BEHIND}
+         *     {@link #TIMERS_SET_ASIDE}, {@link #EFFECTS_NOT_REPEATED} and {@link #MEMBER_TOO_SLOW}, which accompanies
+         *     {@link #MEMBER_BEHIND}
          * @since 0.2.0
          */
         public boolean affectsReplication() {
@@ -280,6 +287,7 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
                         DISK_LOW,
                         DISK_FULL,
                         HELD,
+                        EFFECTS_NOT_REPEATED,
                         MEMBER_TOO_SLOW,
                         CPU_STARVED -> false;
                 default -> true;

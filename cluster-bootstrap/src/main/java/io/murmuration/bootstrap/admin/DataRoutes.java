@@ -69,14 +69,19 @@ record DataRoutes(LocalNode node) {
         return Holds.change(named(name), holds, body);
     }
 
-    /** Stores a part of the list of a restore in one shard. */
+    /** Stores a part of the list of a restore in one shard. A request without one tells all that it is complete. */
     Operations.Work outcomes(String name, RequestBody body) {
         HoldAccess store = (HoldAccess) named(name);
         body.allowing("shard", "outcomes");
         int shard = body.has("shard") ? body.number("shard", store.shards() - 1) : 0;
+        CompletionStage<Void> stored = body.has("outcomes") || body.has("shard")
+                ? store.storeOutcomes(shard, body.name("outcomes"), body.timeout())
+                : CompletableFuture.allOf(IntStream.range(0, store.shards())
+                        .mapToObj(each ->
+                                store.storeOutcomes(each, "", body.timeout()).toCompletableFuture())
+                        .toArray(CompletableFuture[]::new));
         return Operations.Work.of(
-                GroupActions.aboutOutcomes(store.storeOutcomes(shard, body.name("outcomes"), body.timeout()))
-                        .thenApply(done -> new Completed(name, node.name())),
+                GroupActions.aboutOutcomes(stored).thenApply(done -> new Completed(name, node.name())),
                 () -> "Storing the outcomes.");
     }
 

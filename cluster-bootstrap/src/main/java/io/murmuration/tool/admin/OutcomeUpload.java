@@ -3,6 +3,7 @@ package io.murmuration.tool.admin;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.Completed;
 import io.murmuration.codec.ValueJson;
 import io.murmuration.core.apply.rows.ListedOutcome;
@@ -56,6 +57,7 @@ final class OutcomeUpload {
     long run() {
         read((group, outcome) -> add(shardOf(group), outcome));
         batches.keySet().forEach(this::send);
+        send(Output.object());
         return count;
     }
 
@@ -125,16 +127,16 @@ final class OutcomeUpload {
 
     private void send(int shard) {
         StringBuilder batch = batches.getOrDefault(shard, new StringBuilder());
-        if (batch.isEmpty()) {
-            return;
+        if (!batch.isEmpty()) {
+            send(Output.object().put("shard", shard).put("outcomes", batch.toString()));
+            batch.setLength(0);
         }
+    }
+
+    private void send(ObjectNode request) {
         try {
             command.restartTimeout();
-            command.changeQuietly(
-                    store.node(),
-                    store.path("outcomes"),
-                    Output.object().put("shard", shard).put("outcomes", batch.toString()),
-                    Completed.class);
+            command.changeQuietly(store.node(), store.path("outcomes"), request, Completed.class);
         } catch (CommandException failure) {
             String old = failure.code().equals("unknown_route")
                     ? " The release on that node cannot store outcomes. Upgrade the nodes, and keep the"
@@ -142,6 +144,5 @@ final class OutcomeUpload {
                     : "";
             throw failure.withMessage(failure.getMessage() + old + " Nothing was released.");
         }
-        batch.setLength(0);
     }
 }

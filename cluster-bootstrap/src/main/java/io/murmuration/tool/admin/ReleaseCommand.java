@@ -81,7 +81,14 @@ public final class ReleaseCommand extends HeldWorkCommand {
         List<String> setting =
                 store.node().get("stores", StoreList.class, statusTimeout()).hold();
         if (setting != null && setting.contains(HeldWork.EFFECTS.word())) {
-            HoldRequest.send(this, store.node(), store.name(), true, Set.of(HeldWork.EFFECTS));
+            try {
+                HoldRequest.send(this, store.node(), store.name(), true, Set.of(HeldWork.EFFECTS));
+            } catch (CommandException failure) {
+                // Its remedy would replace the nodes' setting. The upload fails with a safe one.
+                if (!failure.code().equals("hold_unsupported")) {
+                    throw failure;
+                }
+            }
         }
         long count = upload.run();
         restartTimeout();

@@ -13,6 +13,7 @@ import io.murmuration.data.archive.StandIn;
 import io.murmuration.data.archive.Timeline;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Partitions;
+import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.TimedProgress;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Opens an archive for a command, and replays its logs without the application's classes. Not thread-safe. */
@@ -82,6 +84,15 @@ final class ArchiveReader implements AutoCloseable {
             }
         }
         return cut;
+    }
+
+    /** Returns the name of the group that has an entity, given its key. */
+    UnaryOperator<String> groupOf(Timeline timeline) {
+        if (!timeline.isSharded()) {
+            return key -> timeline.logs().get(0).group();
+        }
+        ShardedGroup<?> service = standIn().service(layoutOf(timeline));
+        return key -> timeline.logs().get(service.shardOf(key)).group();
     }
 
     static Layout layoutOf(Timeline timeline) {

@@ -8,6 +8,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.request.Source;
+import io.murmuration.data.archive.Cut;
 import io.murmuration.data.archive.DamagedFile;
 import io.murmuration.data.archive.Interval;
 import io.murmuration.data.archive.LaterEffects;
@@ -16,6 +17,7 @@ import io.murmuration.data.archive.LaterEffects.Outcome;
 import io.murmuration.data.archive.LogReplay;
 import io.murmuration.data.archive.Origins;
 import io.murmuration.data.archive.Origins.Repeats;
+import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.sharding.shard.Mail;
@@ -28,14 +30,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the effects that may have reached their receivers after a cut, as JSON Lines. Not thread-safe. */
@@ -70,6 +75,7 @@ final class DeliveredEffects implements Closeable {
     private record End(UUID group, long index, LogTime time) {}
 
     private final Map<String, End> ends = new HashMap<>();
+    private final UnaryOperator<String> groupOf;
     private final EffectLines lines;
     private final Origins origins = new Origins();
     private final ArchivedValues values = new ArchivedValues(null);
@@ -82,11 +88,19 @@ final class DeliveredEffects implements Closeable {
     private boolean unheld;
 
     private long unknown;
+    private long givenUp;
     private long dueTimers;
+
+    /** Until how long after the cut the old service may have done work that the archive lacks, or -1. */
+    private long uncoveredMillis = -1;
+
+    private long behindMillis;
     private long commands;
     private long purgedMillis;
 
-    DeliveredEffects(Path file) throws IOException {
+    /** {@code groupOf} returns the group that has an entity at the cut, given its key. */
+    DeliveredEffects(Path file, UnaryOperator<String> groupOf) throws IOException {
+        this.groupOf = groupOf;
         lines = new EffectLines(file);
     }
 
@@ -124,12 +138,25 @@ final class DeliveredEffects implements Closeable {
             } finally {
                 // A timer that fires while effects are held reaches no receiver.
                 unheld |= !later.isHeld(HeldWork.EFFECTS);
-                if (!later.isHeld(HeldWork.TIMERS) && !later.isHeld(HeldWork.EFFECTS)) {
-                    long since =
-                            System.currentTimeMillis() - replay.state().time().clockMillis();
-                    long horizon = Math.max(0, since) + CLOCK_MILLIS;
-                    later.dueWithin(horizon, timer -> due(timer, horizon));
+                if (!later.isHeld(HeldWork.EFFECTS)) {
+                    listUncovered(later);
                 }
+            }
+        }
+
+        /** Pending work can lead to an effect of any entity in any shard. */
+        private void listUncovered(LaterEffects later) {
+            LogTime now = replay.state().time();
+            long since = System.currentTimeMillis() - now.clockMillis();
+            behindMillis = Math.max(behindMillis, -since);
+            long horizon = Math.max(0, since) + CLOCK_MILLIS;
+            long after =
+                    sinceCut(end == null ? ends.values().iterator().next() : end, now.elapsedMillis(), now.millis());
+            if (replay.state().managed().effects.count() > 0) {
+                lines.postpone("", "work " + after + " " + gapsMillis.size() + " 0 " + horizon);
+            }
+            if (!later.isHeld(HeldWork.TIMERS)) {
+                later.dueWithin(horizon, timer -> due(timer, after, horizon));
             }
         }
 
@@ -138,29 +165,36 @@ final class DeliveredEffects implements Closeable {
             ManagedState.Effect effect = found.effect();
             Origin origin = originOf(found);
             boolean discarded = found.outcome() == Outcome.DISCARDED;
-            String fields = fieldsOf(found, discarded ? Origin.DISCARDED : origin);
-            if (end == null || isMail(effect.value())) {
+            // After a resharding, the effect repeats in the shard that its entity has at the cut.
+            boolean moves = end == null && !isMail(effect.value()) && found.owner().length > 0;
+            String home = moves ? groupOf.apply(CellKeys.namesOf(found.owner()).get(1)) : group;
+            End at = ends.get(home);
+            String fields = fieldsOf(found, home, discarded ? Origin.DISCARDED : origin);
+            if (at == null || isMail(effect.value())) {
                 lines.add(fields, found.root().repeats() == Repeats.NO ? Advice.REVERSE : Advice.MANUAL, null);
                 return;
             }
             boolean pending = origin == Origin.PENDING;
-            if (pending && found.outcome() == Outcome.UNKNOWN) {
+            if (pending && (found.outcome() == Outcome.UNKNOWN || found.outcome() == Outcome.GIVEN_UP)) {
                 lines.add(fields, Advice.NONE, null);
                 return;
             }
-            boolean known = found.outcome() == Outcome.COMPLETED
-                    && (found.result() == null || found.result().size() <= RESULT_BYTES_MAX);
+            boolean fits = found.result() == null || found.result().size() <= RESULT_BYTES_MAX;
+            // It takes the place of the replaced one among equal outcomes.
+            ListedOutcome replaced = found.replaces();
+            UUID own = ListedOutcome.ofPending(effect);
             ListedOutcome outcome = new ListedOutcome(
-                    end.group(),
+                    at.group(),
+                    at.index(),
                     effect.id(),
-                    effect.index(),
-                    pending ? ListedOutcome.ofPending(effect) : ListedOutcome.identityOf(effect.key(), effect.value()),
-                    pending
-                            ? ListedOutcome.ofPending(effect)
-                            : ListedOutcome.similarityOf(effect.key(), effect.value()),
-                    sinceCut(end, effect.elapsedMillis(), effect.timeMillis()),
-                    known ? Certainty.COMPLETED : Certainty.UNKNOWN,
-                    known ? found.result() : null);
+                    replaced == null ? effect.id() : replaced.id(),
+                    moves ? at.index() + 1 : replaced == null ? effect.index() : replaced.index(),
+                    pending ? own : ListedOutcome.identityOf(effect.key(), effect.value()),
+                    pending ? own : ListedOutcome.similarityOf(effect.key(), effect.value()),
+                    pending ? own : ListedOutcome.emitterOf(found.owner(), effect.value()),
+                    sinceCut(at, effect.elapsedMillis(), effect.timeMillis()),
+                    fits && found.outcome() == Outcome.COMPLETED ? Certainty.COMPLETED : Certainty.UNKNOWN,
+                    fits ? found.result() : null);
             Source.Dependency sender = found.root().sender();
             if (sender == null) {
                 lines.add(fields, outcome, pending ? Repeats.YES : found.root().repeats());
@@ -194,13 +228,16 @@ final class DeliveredEffects implements Closeable {
             };
         }
 
-        private String fieldsOf(Found found, Origin origin) {
+        private String fieldsOf(Found found, String home, Origin origin) {
             ManagedState.Effect effect = found.effect();
-            ObjectNode line = lineOf(effect.id().toString(), origin, found.outcome())
+            ObjectNode line = lineOf(home, effect.id().toString(), origin, found.outcome())
                     .put("key", effect.key())
                     .put("emitted", ArchiveTimes.format(effect.timeMillis()));
             if (found.outcome() == Outcome.UNKNOWN) {
                 unknown++;
+            } else if (found.outcome() == Outcome.GIVEN_UP) {
+                givenUp++;
+                line.put("givenUp", ArchiveTimes.format(found.endedMillis()));
             } else {
                 counts.merge(origin, 1L, Long::sum);
                 if (found.outcome() == Outcome.DISCARDED) {
@@ -219,43 +256,27 @@ final class DeliveredEffects implements Closeable {
             return line.toString();
         }
 
-        private ObjectNode lineOf(String id, Origin origin, Outcome outcome) {
-            return Output.object()
-                    .put("group", group)
-                    .put("id", id)
-                    .put("origin", origin.label())
-                    .put("outcome", outcome.name().toLowerCase(Locale.ROOT));
-        }
-
         @Override
         public void discarded(ManagedState.Timer timer, long timeMillis) {
             counts.merge(Origin.DISCARDED, 1L, Long::sum);
-            ObjectNode line = lineOf(ManagedState.Timer.idOf(timer.key()), Origin.DISCARDED, Outcome.DISCARDED)
+            ObjectNode line = lineOf(group, ManagedState.Timer.idOf(timer.key()), Origin.DISCARDED, Outcome.DISCARDED)
                     .put("timer", true)
                     .put("discarded", ArchiveTimes.format(timeMillis));
             lines.add(values.show(timer.command(), line).toString(), Advice.MANUAL, null);
         }
 
-        private void due(ManagedState.Timer timer, long horizonMillis) {
+        private void due(ManagedState.Timer timer, long afterMillis, long horizonMillis) {
             LogTime now = replay.state().time();
             long dueIn = timer.dueMillis() - now.elapsedMillis();
-            UUID identity = ListedOutcome.ofTimer(timer.key());
-            long next = replay.state().applied().index() + 1;
             // Readers take the id of every line that is not a discard for a UUID.
-            UUID id = new UUID(identity.getMostSignificantBits(), next);
-            ObjectNode line = lineOf(id.toString(), Origin.TIMER, Outcome.UNKNOWN)
+            ObjectNode line = lineOf(
+                            group, ListedOutcome.ofTimer(timer.key()).toString(), Origin.TIMER, Outcome.UNKNOWN)
                     .put("timer", true)
                     .put("key", ManagedState.Timer.idOf(timer.key()))
                     .put("due", ArchiveTimes.format(now.clockMillis() + dueIn));
-            String outcome = "-";
-            if (end != null) {
-                long after = sinceCut(end, now.elapsedMillis(), now.millis()) + horizonMillis;
-                outcome = new ListedOutcome(end.group(), id, next, identity, identity, after, Certainty.UNKNOWN, null)
-                        .text();
-            }
             lines.postpone(
                     values.show(timer.command(), line).toString(),
-                    "due " + outcome + " " + gapsMillis.size() + " " + dueIn);
+                    "work " + afterMillis + " " + gapsMillis.size() + " " + dueIn + " " + horizonMillis);
         }
 
         /** This restore undoes the storing of an earlier list. That of a later timeline has other lines already. */
@@ -266,11 +287,15 @@ final class DeliveredEffects implements Closeable {
                         replay.state().time().elapsedMillis() - end.time().elapsedMillis();
                 boolean known = outcome.certainty() != Certainty.UNKNOWN;
                 lines.add(
-                        lineOf(outcome.id().toString(), Origin.UNKNOWN, known ? Outcome.COMPLETED : Outcome.UNKNOWN)
+                        lineOf(
+                                        group,
+                                        outcome.id().toString(),
+                                        Origin.UNKNOWN,
+                                        known ? Outcome.COMPLETED : Outcome.UNKNOWN)
                                 .put("earlierList", true)
                                 .toString(),
                         outcome.certainty() == Certainty.REPEATS ? Advice.AUTOMATIC : Advice.DECIDE,
-                        outcome.forRestoreOf(end.group(), earlier));
+                        outcome.forRestoreOf(end.group(), end.index(), earlier));
             }
         }
 
@@ -293,16 +318,15 @@ final class DeliveredEffects implements Closeable {
      * Continues the list through the intervals that follow the cut's, ends it, and returns the last interval. A damaged
      * file shortens the list, but does not fail the restore.
      */
-    Interval addLaterIntervals(ArchiveReader reader, Interval ofCut, List<String> warnings) throws IOException {
-        Instant cut = Instant.ofEpochMilli(ends.values().stream()
-                .mapToLong(end -> end.time().millis())
-                .max()
-                .orElseThrow());
+    Interval addLaterIntervals(ArchiveReader reader, Cut cut, List<String> warnings) throws IOException {
+        Interval ofCut = cut.interval();
+        Instant time = Collections.min(List.of(cut.time(), ofCut.until()));
         Interval last = ofCut;
         for (Interval later : reader.archive.intervals().stream()
                 .dropWhile(each -> !each.toString().equals(ofCut.toString()))
                 .skip(1)
-                .filter(each -> !each.covers(cut)) // That is another history of the same time.
+                // Clocks cannot tell whether other groups came later, but the same ones would be listed twice.
+                .filter(each -> !sameGroups(each, ofCut) || !each.covers(time))
                 .toList()) {
             if (unheld || sameGroups(last, later)) {
                 warnings.add(
@@ -318,6 +342,9 @@ final class DeliveredEffects implements Closeable {
             last = later;
         }
         lines.resume(this::addPostponed);
+        if (uncoveredMillis >= 0) {
+            new TreeMap<>(ends).forEach(this::addUncovered);
+        }
         warn(last, warnings);
         return last;
     }
@@ -342,18 +369,38 @@ final class DeliveredEffects implements Closeable {
 
     private void addPostponed(String fields, String note) {
         List<String> words = List.of(note.split(" ", -1));
-        ListedOutcome outcome = ListedOutcome.parse(words.get(1));
         long number = Long.parseLong(words.get(3));
         if (words.get(0).equals("sent")) {
             Source.Dependency sender = new Source.Dependency(UUID.fromString(words.get(2)), number);
-            lines.add(fields, Objects.requireNonNull(outcome), origins.resolve(sender));
+            lines.add(fields, Objects.requireNonNull(ListedOutcome.parse(words.get(1))), origins.resolve(sender));
             return;
         }
+        long after = Long.parseLong(words.get(1));
         int interval = Integer.parseInt(words.get(2));
-        if (interval == gapsMillis.size() || number <= gapsMillis.get(interval) + CLOCK_MILLIS) {
-            dueTimers++;
-            lines.add(fields, outcome == null ? Advice.MANUAL : Advice.DECIDE, outcome);
+        long uncovered =
+                interval == gapsMillis.size() ? Long.parseLong(words.get(4)) : gapsMillis.get(interval) + CLOCK_MILLIS;
+        if (number > uncovered) {
+            return;
         }
+        uncoveredMillis = Math.max(uncoveredMillis, after + Math.max(0, uncovered));
+        if (!fields.isEmpty()) {
+            dueTimers++;
+            lines.add(fields, Advice.DECIDE, null);
+        }
+    }
+
+    private void addUncovered(String group, End end) {
+        ListedOutcome outcome = ListedOutcome.uncovered(end.group(), end.index(), uncoveredMillis);
+        ObjectNode line = lineOf(group, outcome.id().toString(), Origin.UNKNOWN, Outcome.UNKNOWN);
+        lines.add(line.put("uncovered", true).toString(), Advice.DECIDE, outcome);
+    }
+
+    private static ObjectNode lineOf(String group, String id, Origin origin, Outcome outcome) {
+        return Output.object()
+                .put("group", group)
+                .put("id", id)
+                .put("origin", origin.label())
+                .put("outcome", outcome.name().toLowerCase(Locale.ROOT));
     }
 
     private void warn(Interval last, List<String> warnings) {
@@ -362,6 +409,11 @@ final class DeliveredEffects implements Closeable {
                     + " effects. If the service ran on, timers may have fired and effects may have been delivered"
                     + " later. The list has those that were pending or due, with the outcome \"unknown\"."
                     + " If it still runs, use \"murmuration undo\", which holds it first.");
+        }
+        if (behindMillis > CLOCK_MILLIS) {
+            warnings.add("The clock of this machine is at least " + behindMillis / 1_000 + " s behind that of the log,"
+                    + " so the list may lack timers that have fired since the archive ended. If this one is wrong,"
+                    + " correct it and repeat the command.");
         }
         if (purgedMillis > 0) {
             warnings.add("Purged data returns: the backup is from before the purge of "
@@ -389,6 +441,9 @@ final class DeliveredEffects implements Closeable {
         line(output, count(Origin.INDIRECT), "came from sent commands or results of effects, which can do so too.");
         line(output, count(Origin.COMMAND), "came from commands that are now undone.");
         line(output, count(Origin.UNKNOWN), "were emitted in a gap of the archive, or before a resharding.");
+        if (givenUp > 0) {
+            output.line("An attempt limit has given up %,d more effects, which may have arrived.", givenUp);
+        }
         if (unknown + dueTimers > 0) {
             output.line("The outcome is unknown for %,d pending effects and %,d due timers.", unknown, dueTimers);
         } else if (unheld) {
@@ -399,6 +454,9 @@ final class DeliveredEffects implements Closeable {
         }
         advise(output, Advice.AUTOMATIC, "\"release --outcomes\" keeps them from being delivered again.");
         advise(output, Advice.DECIDE, "after \"release --outcomes\", a repetition waits for your decision.");
+        if (uncoveredMillis >= 0) {
+            output.line("    So does any unlisted effect, except a caller's, for as long as the archive lacks.");
+        }
         advise(output, Advice.REVERSE, "the restored state does not know of them, so reverse them if necessary.");
         advise(output, Advice.NONE, "they are delivered again with the same ids.");
         advise(output, Advice.MANUAL, "compare them with the held work before you release it.");
@@ -419,7 +477,10 @@ final class DeliveredEffects implements Closeable {
         for (Origin origin : Origin.values()) {
             effects.put(origin.label(), count(origin));
         }
-        effects.put("unknownOutcomes", unknown).put("dueTimers", dueTimers).put("endsHeld", !unheld);
+        effects.put("givenUp", givenUp)
+                .put("unknownOutcomes", unknown)
+                .put("dueTimers", dueTimers)
+                .put("endsHeld", !unheld);
         ObjectNode advice = effects.putObject("advice");
         for (Advice each : Advice.values()) {
             advice.put(each.label(), lines.count(each));

@@ -183,11 +183,12 @@ public final class TimeRestore {
     private Result write(ArchiveReader reader, RestoreTarget time, Path file, Path list) throws IOException {
         Cut cut = time.cutIn(reader.archive, timeline);
         List<String> warnings = time.warnings(reader.archive, cut);
-        try (DeliveredEffects effects = new DeliveredEffects(list)) {
+        try (DeliveredEffects effects =
+                new DeliveredEffects(list, reader.groupOf(cut.interval().timeline()))) {
             CutBackup backup = new CutBackup(reader, cut, effects, isUndo);
             backup.writeTo(file);
             warnings.addAll(backup.warnings);
-            Interval listed = effects.addLaterIntervals(reader, cut.interval(), warnings);
+            Interval listed = effects.addLaterIntervals(reader, cut, warnings);
             reader.archive.problems().forEach(each -> warnings.add("The archive is damaged or incomplete: " + each));
             if (effects.count(Origin.DISCARDED) > 0) {
                 warnings.add("Timers and effects that an operator has discarded after the time can be pending again: "

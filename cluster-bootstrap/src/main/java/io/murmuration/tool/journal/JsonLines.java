@@ -7,6 +7,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Payload.EffectCompleted.Note;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.Source;
@@ -68,6 +69,9 @@ record JsonLines(PrintWriter out, CommandReader commands, Bytes bytes) implement
             line.put("key", completed.key());
             line.put("id", completed.id().toString());
             putSource(line, completed.receiver());
+            if (completed.note() == Note.GIVEN_UP) {
+                line.put("givenUp", true);
+            }
             if (completed.result() != null) {
                 put(line, completed.result());
             }

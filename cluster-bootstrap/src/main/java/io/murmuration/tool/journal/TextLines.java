@@ -4,6 +4,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Payload.EffectCompleted.Note;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.Source;
@@ -62,6 +63,7 @@ record TextLines(PrintWriter out, CommandReader commands) implements EntryWalk.S
         if (payload instanceof Payload.EffectCompleted completed) {
             return "effect-completed  key " + Printable.quoted(completed.key()) + "  id " + completed.id()
                     + (completed.result() == null ? "" : "  " + words(completed.result()))
+                    + (completed.note() == Note.GIVEN_UP ? "  given up" : "")
                     + words(completed.receiver());
         }
         if (payload instanceof Payload.HoldReport report) {

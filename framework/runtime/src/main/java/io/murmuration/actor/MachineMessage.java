@@ -119,11 +119,12 @@ public sealed interface MachineMessage
      *
      * @param result the command that it returned, or null
      * @param receiver the entry that has received a sent command, or null
+     * @param givenUp whether it has failed instead, and the result is that of its attempt limit
      */
-    record Delivered(long attempt, @Nullable Encoded result, Source.@Nullable Dependency receiver)
+    record Delivered(long attempt, @Nullable Encoded result, Source.@Nullable Dependency receiver, boolean givenUp)
             implements ForLeader {
         public Delivered(long attempt, @Nullable Encoded result) {
-            this(attempt, result, null);
+            this(attempt, result, null, false);
         }
     }
 

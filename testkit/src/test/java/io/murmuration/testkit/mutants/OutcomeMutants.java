@@ -9,6 +9,7 @@ final class OutcomeMutants {
     private static final String ROWS = "core/apply/rows/ListedOutcomes.java";
     private static final String TEST = "io.murmuration.testkit.sim.node.ListedOutcomesTest#";
     private static final String ONCE = TEST + "eachOutcomeStandsForOneEffectThroughRestartsAndRepeatedUploads";
+    private static final String NEW = TEST + "aDecisionForAllCompletesNothingThatMayFollowFromANewCommand";
     private static final String LATE = TEST + "anOutcomeWithoutARepetitionSkipsNoLaterEffectAndExpires";
 
     private OutcomeMutants() {}
@@ -24,14 +25,14 @@ final class OutcomeMutants {
                         .withFaults(SimulatorTrial.ARCHIVE + "HOLD,UNRELIABLE_RECEIVER")
                         .caughtBy("LISTED_OUTCOMES"),
                 Mutant.of("list drops results", RULE, "an entity waits for a result for ever")
-                        .patch(LIST, "Outcome.COMPLETED, timeMillis, result)", "Outcome.COMPLETED, timeMillis, null)")
+                        .patch(LIST, "source, outcome, timeMillis, result)", "source, outcome, timeMillis, null)")
                         .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
                         .caughtBy("LISTED_OUTCOMES"),
                 Mutant.of("outcome is not used up", RULE, "later periods are never charged")
                         .patch("core/apply/ManagedTables.java", "outcomes.removed(effect);", "")
                         .caughtByUnitTest(ONCE),
                 Mutant.of("outcome is stored twice", RULE, "a repeated release skips another charge")
-                        .patch(ROWS, " && !has(key(STORED, outcome.id()))", "")
+                        .patch(ROWS, " && rows.get(key(STORED, outcome.id())) == null", "")
                         .caughtByUnitTest(ONCE),
                 Mutant.of("expired outcome is stored again", RULE, "an old list skips a new charge")
                         .patch(ROWS, "now.expiredIndex = now.highestIndex;", "")
@@ -39,8 +40,17 @@ final class OutcomeMutants {
                 Mutant.of("outcome waits for ever", RULE, "a later charge with an equal value is skipped")
                         .patch(ROWS, "outcome != null && expected && equal", "outcome != null && equal")
                         .caughtByUnitTest(LATE),
+                Mutant.of("two effects take one outcome", RULE, "a new period is never charged")
+                        .patch("core/apply/leader/Deliveries.java", " && claims(head, match.outcome())", "")
+                        .caughtByUnitTest(TEST + "aRepetitionWithAnotherKeyOrTypeWaitsAndOneOutcomeCompletesOnlyOne"),
+                Mutant.of("timer forgets its caller", RULE, "a new order waits")
+                        .patch("core/apply/OutcomeEntries.java", "roots.ofTimer(fired)", "Root.BACKUP")
+                        .caughtByUnitTest(NEW),
+                Mutant.of("decision covers other shards' commands", RULE, "a new order is never charged")
+                        .patch(ROWS, "effect.index() <= now.standingIndex", "true")
+                        .caughtByUnitTest(NEW),
                 Mutant.of("outcome matches a caller's effect", RULE, "a new purchase gets an old receipt")
-                        .patch(ROWS, " || has(key(NEW, effect.index()))", "")
+                        .patch(ROWS, " && roots.of(effect) != Root.CALLER;", ";")
                         .caughtByUnitTest(TEST + "theNewEffectOfACallerIsNeitherSkippedNorQuestioned"));
     }
 }

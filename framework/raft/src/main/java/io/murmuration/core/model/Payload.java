@@ -102,9 +102,25 @@ public sealed interface Payload {
      * @param result the command that the handler returned, or null
      * @param receiver for a sent command, the entry that has applied it or found it a duplicate. Needs
      *     {@link FeatureLevel#LOGGED_RESULTS}
+     * @param note what only the list of a restore reads. Any but {@code NONE} excludes a receiver, and needs
+     *     {@link FeatureLevel#BOUNDED_REPLIES}
      */
-    record EffectCompleted(String key, UUID id, @Nullable Encoded result, Source.@Nullable Dependency receiver)
+    record EffectCompleted(
+            String key, UUID id, @Nullable Encoded result, Source.@Nullable Dependency receiver, Note note)
             implements Payload {
+        /** What the result does not show. */
+        public enum Note {
+            NONE,
+            /** The result is that of an attempt limit. */
+            GIVEN_UP,
+            /** A handler has returned the effect itself, which otherwise marks a command within the group. */
+            ECHOED
+        }
+
+        public EffectCompleted(String key, UUID id, @Nullable Encoded result, Source.@Nullable Dependency receiver) {
+            this(key, id, result, receiver, Note.NONE);
+        }
+
         public EffectCompleted(String key, UUID id, @Nullable Encoded result) {
             this(key, id, result, null);
         }

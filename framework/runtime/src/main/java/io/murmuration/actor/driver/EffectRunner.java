@@ -262,7 +262,7 @@ public final class EffectRunner {
     private MachineMessage outcome(long attempt, Call call, @Nullable Object value, @Nullable Throwable failure) {
         try {
             if (failure == null) {
-                MachineMessage result = result(attempt, value);
+                MachineMessage result = result(attempt, value, false);
                 return result instanceof MachineMessage.NotDelivered refused
                         ? new MachineMessage.NotDelivered(
                                 attempt, refused.error(), new ResultRefused(refused.error(), refused.cause()))
@@ -280,16 +280,18 @@ public final class EffectRunner {
                             attempt,
                             Objects.requireNonNull(
                                     giveUp.apply(Printable.of(error, ERROR_CHARS_MAX)),
-                                    "The attempt limit returned null instead of a command."));
+                                    "The attempt limit returned null instead of a command."),
+                            true);
         } catch (Throwable any) {
             Throwable thrown = ApplicationErrors.describable(any);
             return new MachineMessage.NotDelivered(attempt, "its result cannot be logged: " + thrown, thrown);
         }
     }
 
-    private MachineMessage result(long attempt, @Nullable Object value) {
+    private MachineMessage result(long attempt, @Nullable Object value, boolean givenUp) {
         if (value instanceof FromEntry.Logged<?> logged) {
-            return new MachineMessage.Delivered(attempt, null, new Source.Dependency(logged.group(), logged.index()));
+            return new MachineMessage.Delivered(
+                    attempt, null, new Source.Dependency(logged.group(), logged.index()), false);
         }
         if (!(value instanceof Command<?> command)) {
             return new MachineMessage.Delivered(attempt, null);
@@ -301,7 +303,7 @@ public final class EffectRunner {
         try {
             Encoded result = codec.encodeForLog(command).exact();
             return result.size() <= sent.bytesMax()
-                    ? new MachineMessage.Delivered(attempt, result)
+                    ? new MachineMessage.Delivered(attempt, result, null, givenUp)
                     : new MachineMessage.NotDelivered(
                             attempt,
                             problem + " of " + result.size() + " bytes, which exceeds murmuration.command-bytes-max",

@@ -79,7 +79,7 @@ final class LeaderTasksDriver implements LeaderPort {
         } else if (message instanceof MachineMessage.EndDryRuns) {
             tasks.endDryRuns();
         } else if (message instanceof MachineMessage.Delivered m) {
-            tasks.delivered(m.attempt(), m.result(), m.receiver());
+            tasks.delivered(m.attempt(), m.result(), m.receiver(), m.givenUp());
         } else if (message instanceof MachineMessage.Wake) {
             timer.fired();
         } else if (message instanceof MachineMessage.NotDelivered m) {

@@ -17,7 +17,7 @@ public final class ArchivedEntries {
     public static Blocks toBlocks(List<Entry> entries) {
         Blocks.Builder blocks = new Blocks.Builder(Long.MAX_VALUE);
         BinaryOutput out = BinaryOutput.into(blocks);
-        out.octet(EntryFormat.hasHoldReport(entries) ? WITH_HOLD : VERSION);
+        out.octet(EntryFormat.hasKindOfLevel8(entries) ? WITH_HOLD : VERSION);
         EntryFormat.write(out, entries);
         return blocks.build();
     }

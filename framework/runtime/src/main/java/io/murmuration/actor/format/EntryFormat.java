@@ -4,6 +4,7 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Payload.EffectCompleted.Note;
 import io.murmuration.core.model.request.Source;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,8 @@ final class EntryFormat {
     private static final int EVALUATED = 13;
     private static final int COMPLETED_WITH_RECEIVER = 14;
     private static final int HOLD_REPORT = 15;
+    private static final int GIVEN_UP = 16;
+    private static final int ECHOED = 17;
 
     private EntryFormat() {}
 
@@ -118,10 +121,17 @@ final class EntryFormat {
         return false;
     }
 
-    /** Whether an entry has the kind of {@link FeatureLevel#BOUNDED_REPLIES}. */
-    static boolean hasHoldReport(List<Entry> entries) {
+    /** Whether an entry has a kind of {@link FeatureLevel#BOUNDED_REPLIES}. */
+    static boolean hasKindOfLevel8(List<Entry> entries) {
         for (int at = 0; at < entries.size(); at++) {
-            if (entries.get(at).payload() instanceof Payload.HoldReport) {
+            Payload payload = entries.get(at).payload().unevaluated();
+            if (payload instanceof Payload.Aborted aborted) {
+                payload = aborted.original();
+            } else if (payload instanceof Payload.Held held) {
+                payload = held.original();
+            }
+            if (payload instanceof Payload.HoldReport
+                    || (payload instanceof Payload.EffectCompleted completed && completed.note() != Note.NONE)) {
                 return true;
             }
         }
@@ -191,7 +201,7 @@ final class EntryFormat {
             write(out, held.original());
             ManagedStateFormat.write(out, held.hold());
         } else if (payload instanceof Payload.EffectCompleted completed) {
-            out.octet(completed.receiver() == null ? EFFECT_COMPLETED : COMPLETED_WITH_RECEIVER);
+            out.octet(kindOf(completed));
             out.text(completed.key());
             out.uuid(completed.id());
             out.optional(completed.result(), ModelFormat::write);
@@ -220,6 +230,14 @@ final class EntryFormat {
         }
     }
 
+    private static int kindOf(Payload.EffectCompleted completed) {
+        return switch (completed.note()) {
+            case NONE -> completed.receiver() == null ? EFFECT_COMPLETED : COMPLETED_WITH_RECEIVER;
+            case GIVEN_UP -> GIVEN_UP;
+            case ECHOED -> ECHOED;
+        };
+    }
+
     private static Payload payload(BinaryInput in) {
         int kind = in.octet();
         return switch (kind) {
@@ -239,12 +257,13 @@ final class EntryFormat {
                 new Payload.MembersSet(ModelFormat.membersWithLevel(in, kind == MEMBERS_SET_WITH_LEVEL));
             case TICK -> new Payload.Tick();
             case RESUME -> new Payload.Resume(in.text());
-            case EFFECT_COMPLETED, COMPLETED_WITH_RECEIVER ->
+            case EFFECT_COMPLETED, COMPLETED_WITH_RECEIVER, GIVEN_UP, ECHOED ->
                 new Payload.EffectCompleted(
                         in.text(),
                         in.uuid(),
                         in.optional(ModelFormat::encoded),
-                        kind == EFFECT_COMPLETED ? null : new Source.Dependency(in.uuid(), in.number()));
+                        kind == COMPLETED_WITH_RECEIVER ? new Source.Dependency(in.uuid(), in.number()) : null,
+                        kind == GIVEN_UP ? Note.GIVEN_UP : kind == ECHOED ? Note.ECHOED : Note.NONE);
             case SCHEMA_CHANGED -> new Payload.SchemaChanged(in.text());
             case RETENTION_SET -> new Payload.RetentionSet(ManagedStateFormat.retention(in));
             case HOLD_REPORT -> new Payload.HoldReport(in.number(), in.text(), in.octet(), in.list(BinaryInput::uuid));

@@ -49,7 +49,7 @@ final class LogFormats {
                         .withNextVersionIf(message -> EntryFormat.hasManagedKind(message.entries()))
                         .withNextVersionIf(message -> EntryFormat.hasHeldTimer(message.entries()))
                         .withNextVersionIf(message -> EntryFormat.hasKeptWorkKind(message.entries()))
-                        .withNextVersionIf(message -> EntryFormat.hasHoldReport(message.entries())),
+                        .withNextVersionIf(message -> EntryFormat.hasKindOfLevel8(message.entries())),
                 Format.first("ep", LogRpc.EntryPiece.class, LogFormats::write, LogFormats::entryPiece),
                 Format.first("eh", LogRpc.PiecesHeld.class, LogFormats::write, LogFormats::piecesHeld),
                 Format.first(

@@ -42,7 +42,7 @@ final class RecordFormats {
                         .withNextVersionIf(appended -> EntryFormat.hasManagedKind(appended.entries()))
                         .withNextVersionIf(appended -> EntryFormat.hasHeldTimer(appended.entries()))
                         .withNextVersionIf(appended -> EntryFormat.hasKeptWorkKind(appended.entries()))
-                        .withNextVersionIf(appended -> EntryFormat.hasHoldReport(appended.entries())),
+                        .withNextVersionIf(appended -> EntryFormat.hasKindOfLevel8(appended.entries())),
                 new Format<>(
                                 "d",
                                 3,

@@ -1,5 +1,6 @@
 package io.murmuration.actor.format;
 
+import io.murmuration.core.apply.StoredHold;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
@@ -138,7 +139,9 @@ public final class SnapshotFormat {
         }
         int held = in.octet();
         int inner = version(in);
-        if (inner < WITH_MANAGED_STATE || inner == WITH_HOLD || HeldWork.bits(HeldWork.ofBits(held)) != held) {
+        if (inner < WITH_MANAGED_STATE
+                || inner == WITH_HOLD
+                || (held & ~(HeldWork.bits(HeldWork.ALL) | StoredHold.AWAITS_LIST)) != 0) {
             throw new MalformedException("The snapshot has the hold " + held + " before version " + inner + ".");
         }
         return held;

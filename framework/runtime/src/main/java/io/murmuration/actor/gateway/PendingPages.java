@@ -10,6 +10,7 @@ import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.apply.rows.RowEffects;
 import io.murmuration.core.apply.rows.RowPage;
 import io.murmuration.core.apply.rows.RowTimers;
+import io.murmuration.core.apply.rows.UnrepeatedEffects;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.text.Remedy;
@@ -78,7 +79,8 @@ record PendingPages(String group, StateMachine<?> machine, Codec codec) {
 
     /** Runs on the Machine's thread. */
     static RowPage<?> effectRows(ManagedTables tables, @Nullable Position after, int limit) {
-        return ((RowEffects) tables.effects).page(Position.sequenceOf(after), limit);
+        long sequence = Position.sequenceOf(after);
+        return tables.outcomes.withUnrepeated(((RowEffects) tables.effects).page(sequence, limit), sequence, limit);
     }
 
     private static <T> Page<T> pageOfRows(long index, RowPage<?> page, Function<RowPage.Item<?>, Row<T>> rowOf) {
@@ -175,6 +177,13 @@ record PendingPages(String group, StateMachine<?> machine, Codec codec) {
 
     private PendingWork.Effect describe(
             ManagedState.Effect effect, int ahead, ManagedView.@Nullable Failing failing, Pending pending) {
+        if (effect.value().equals(UnrepeatedEffects.VALUE)) {
+            String why = "this undone effect was not repeated. Find its id in the list of the restore, reverse it in"
+                    + " the other system if necessary, and run "
+                    + Remedy.named(Remedy.discardEffect(effect.id()), group);
+            return new PendingWork.Effect(
+                    effect.id(), "", effect.value().manifest(), effect.index(), Duration.ZERO, 0, 0, why);
+        }
         String unreadable = UnreadableValues.whyNot(effect, machine, codec);
         return new PendingWork.Effect(
                 effect.id(),

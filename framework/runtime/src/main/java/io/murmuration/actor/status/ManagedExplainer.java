@@ -59,6 +59,15 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
             }
             findings.add(new Finding(Kind.TIMERS_SET_ASIDE, null, sentence));
         }
+        if (blocked.unrepeated() > 0) {
+            String sentence = String.format(
+                    Locale.ROOT,
+                    "The group has not repeated %,d effects that a restore has undone, so their receivers may have"
+                            + " what the state lacks. Find them with %s, and reverse them if necessary.",
+                    blocked.unrepeated(),
+                    Remedy.command("effects"));
+            findings.add(new Finding(Kind.EFFECTS_NOT_REPEATED, null, sentence));
+        }
         return findings;
     }
 
@@ -91,6 +100,9 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
             sentences.add("To end the hold, run "
                     + Remedy.release(HeldWork.words(stored).replace(",", ""))
                     + ", or for all shards of a service name that instead.");
+        }
+        if (stored.contains(HeldWork.EFFECTS) || setting.contains(HeldWork.EFFECTS)) {
+            sentences.add("After a restore to a time, effects repeat unless the release has their list as --outcomes.");
         }
         if (!setting.isEmpty()) {
             sentences.add("The setting of this node has " + HeldWork.words(setting)

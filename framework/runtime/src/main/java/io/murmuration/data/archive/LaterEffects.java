@@ -15,6 +15,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Payload.EffectCompleted.Note;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
@@ -51,8 +52,10 @@ public final class LaterEffects {
 
     /** What became of an effect. */
     public enum Outcome {
-        /** Its handler has succeeded, or an attempt limit has given it up. The result tells which. */
+        /** Its handler has succeeded. Below feature level 8, it may also have been given up. */
         COMPLETED,
+        /** An attempt limit has ended it. An attempt may have arrived nevertheless. */
+        GIVEN_UP,
         /** An operator has removed it, possibly after attempts. */
         DISCARDED,
         /** It is pending when the log ends. */
@@ -62,11 +65,16 @@ public final class LaterEffects {
     /**
      * An effect that may have reached its receiver.
      *
+     * @param owner the cell of its entity
+     * @param replaces the outcome of an earlier list that an operator has let it repeat, or null
      * @param cause the effect whose result has emitted it, or null
      * @param endedMillis the timestamp of its outcome, or 0
      */
+    @SuppressWarnings("ArrayRecordComponent") // it is not compared
     public record Found(
             ManagedState.Effect effect,
+            byte[] owner,
+            @Nullable ListedOutcome replaces,
             Emitter emitter,
             Root root,
             @Nullable UUID cause,
@@ -177,20 +185,22 @@ public final class LaterEffects {
             firing = next.timer().key();
             applying = new Emitted(Emitter.TIMER, origins.ofTimer(firing), null, 0);
         } else if (next.effect() != null && next.payload() instanceof Payload.EffectCompleted completed) {
-            completed(next.effect(), completed.result(), entry.timeMillis());
+            completed(next.effect(), completed, entry.timeMillis());
         } else {
             applying = new Emitted(Emitter.INDIRECT, initialRoot(), null, 0);
         }
     }
 
-    private void completed(ManagedState.Effect effect, @Nullable Encoded result, long timeMillis) {
+    private void completed(ManagedState.Effect effect, Payload.EffectCompleted completion, long timeMillis) {
+        Encoded result = completion.result();
         Emitted source = take(effect);
         applying = new Emitted(Emitter.INDIRECT, source.root(), effect.id(), 0);
         ListedOutcomes.Match listed = state.managed().outcomes.match(effect);
-        if (effect.value().equals(result)) {
+        if (effect.value().equals(result) && completion.note() == Note.NONE) {
             sentTypes.add(effect.value().manifest()); // Within a group, a sent command is its own result.
         } else if (listed == null || listed.verdict() != ListedOutcomes.Verdict.COMPLETE) {
-            report(effect, source, Outcome.COMPLETED, timeMillis, result);
+            Outcome outcome = completion.note() == Note.GIVEN_UP ? Outcome.GIVEN_UP : Outcome.COMPLETED;
+            report(effect, effects().ownerOf(effect), source, outcome, timeMillis, result);
         }
     }
 
@@ -200,7 +210,7 @@ public final class LaterEffects {
             case DISCARD_EFFECT -> {
                 ManagedState.Effect effect = managed.effects.find(command.target());
                 if (effect != null) {
-                    report(effect, take(effect), Outcome.DISCARDED, timeMillis, null);
+                    report(effect, effects().ownerOf(effect), take(effect), Outcome.DISCARDED, timeMillis, null);
                 }
             }
             case DISCARD_TIMER -> {
@@ -214,7 +224,7 @@ public final class LaterEffects {
                     ListedOutcome outcome = ListedOutcome.parse(word);
                     if (outcome != null
                             && managed.outcomes.isNew(outcome)
-                            && state.members().predecessors().groups().contains(outcome.restoredFrom())) {
+                            && outcome.belongsTo(state.members().predecessors())) {
                         listener.stored(outcome);
                     }
                 }
@@ -238,7 +248,12 @@ public final class LaterEffects {
             pending.put(
                     change.meta().index(), new Emitted(applying.emitter(), applying.root(), applying.cause(), emitted));
         }
-        origins.folded(applying.root(), firing, change.actions(), key -> RowTimers.isPending(before, key));
+        origins.folded(
+                applying.root(),
+                firing,
+                change.actions(),
+                key -> RowTimers.in(before, key),
+                state.time().elapsedMillis());
         if (applying.emitter() == Emitter.COMMAND && !(change.reply() instanceof Reply.Declined)) {
             listener.command();
         }
@@ -258,33 +273,56 @@ public final class LaterEffects {
 
     /** A command for another entity is undone with the rest, but its discard is undone too. */
     private void report(
-            ManagedState.Effect effect, Emitted source, Outcome outcome, long timeMillis, @Nullable Encoded result) {
+            ManagedState.Effect effect,
+            byte[] owner,
+            Emitted source,
+            Outcome outcome,
+            long timeMillis,
+            @Nullable Encoded result) {
         boolean isSent =
                 isMail.test(effect.value()) || sentTypes.contains(effect.value().manifest());
         if (!isSent || outcome == Outcome.DISCARDED) {
-            listener.effect(
-                    new Found(effect, source.emitter(), source.root(), source.cause(), outcome, timeMillis, result));
+            ListedOutcomes.Match listed = state.managed().outcomes.match(effect, owner);
+            ListedOutcome replaces =
+                    listed != null && listed.verdict() == ListedOutcomes.Verdict.DELIVER && listed.usesUp()
+                            ? listed.outcome()
+                            : null;
+            listener.effect(new Found(
+                    effect,
+                    owner,
+                    replaces,
+                    source.emitter(),
+                    source.root(),
+                    source.cause(),
+                    outcome,
+                    timeMillis,
+                    result));
         }
     }
 
     /** Without a hold, the service may have gone on to deliver all of them. */
     private void reportPending() {
-        RowEffects effects = (RowEffects) state.managed().effects;
+        RowEffects effects = effects();
         boolean held = isHeld(HeldWork.EFFECTS);
         long after = -1;
         for (boolean more = true; more; ) {
             RowPage<ManagedState.Effect> page = effects.page(after, PAGE);
             for (RowPage.Item<ManagedState.Effect> item : page.items()) {
                 ManagedState.Effect effect = item.value();
-                ListedOutcomes.Match listed = state.managed().outcomes.match(effect);
+                byte[] owner = effects.ownerAt(item.sequence());
+                ListedOutcomes.Match listed = state.managed().outcomes.match(effect, owner);
                 boolean attempted = !held || (item.ahead() == 0 && effect.index() <= unheldIndex);
                 if (attempted && (listed == null || listed.verdict() == ListedOutcomes.Verdict.DELIVER)) {
-                    report(effect, take(effect), Outcome.UNKNOWN, 0, null);
+                    report(effect, owner, take(effect), Outcome.UNKNOWN, 0, null);
                 }
                 after = item.sequence();
             }
             more = page.more();
         }
+    }
+
+    private RowEffects effects() {
+        return (RowEffects) state.managed().effects;
     }
 
     /** Whether the log has a hold of this work where the replay stands. */

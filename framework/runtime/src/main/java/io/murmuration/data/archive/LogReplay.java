@@ -8,6 +8,7 @@ import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.apply.Sessions;
+import io.murmuration.core.apply.StoredHold;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
@@ -164,8 +165,8 @@ public final class LogReplay implements Closeable {
     }
 
     /**
-     * The same for a backup that also holds these kinds of work. The state's level must store a hold, unless there are
-     * none.
+     * The same for a backup that also holds these kinds of work, and its effects until it has their list. The state's
+     * level must store a hold, unless there are none.
      */
     public void writeSnapshot(EntryId last, Set<HeldWork> hold, OutputStream out) throws IOException {
         if (!hold.isEmpty() && !state.rules().storesHold()) {
@@ -180,7 +181,10 @@ public final class LogReplay implements Closeable {
                         0,
                         Sessions.Table.EMPTY,
                         EntityState.withoutTable(Objects.requireNonNull(state.state())),
-                        state.managed().copy().holding(HeldWork.bits(hold)))
+                        state.managed()
+                                .copy()
+                                .holding(HeldWork.bits(hold)
+                                        | (hold.contains(HeldWork.EFFECTS) ? StoredHold.AWAITS_LIST : 0)))
                 .encoded(blueprint.id(), blueprint.codec(), Long.MAX_VALUE);
         TableEnvelope envelope =
                 new TableEnvelope(table.size(), table.rowBytes(), "", SnapshotFormat.toBlocks(head, Long.MAX_VALUE));

@@ -2,13 +2,14 @@ package io.murmuration.data.archive;
 
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.rows.ListedOutcome;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.machine.Action;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +17,11 @@ import org.jspecify.annotations.Nullable;
  * pending at the cut happens again after a restore. What follows from a caller's command does not. Not thread-safe.
  */
 public final class Origins {
-    /** For each of the two maps, which then takes about 25 MB. Beyond it, answers become uncertain. */
+    /** For each of the two maps, which then takes about 30 MB. Beyond it, answers become uncertain. */
     private static final int TRACKED_MAX = 200_000;
+
+    /** By how much a timer may be moved forward. The restored group still expects its effects then. */
+    private static final long EARLIER_MILLIS = 300_000;
 
     /** Whether a restored service does something again. */
     public enum Repeats {
@@ -37,6 +41,8 @@ public final class Origins {
         static final Root UNKNOWN = new Root(Repeats.MAYBE, null);
     }
 
+    private record Tracked(Root root, long dueMillis) {}
+
     /** The part of a log after the cut that was followed. */
     private record Followed(long cut, long end) {}
 
@@ -46,7 +52,7 @@ public final class Origins {
     private final Map<Source.Dependency, Root> senders = new HashMap<>();
 
     /** By the hash of their key, the timers of the current log that may have another root than {@link #initial}. */
-    private final Map<UUID, Root> timers = new HashMap<>();
+    private final Map<UUID, Tracked> timers = new HashMap<>();
 
     private Root initial = Root.PENDING;
     private boolean lostTimers;
@@ -64,42 +70,54 @@ public final class Origins {
     }
 
     Root ofTimer(String key) {
-        return timers.getOrDefault(ListedOutcome.ofTimer(key), lostTimers ? Root.UNKNOWN : initial);
+        Tracked known = timers.get(ListedOutcome.ofTimer(key));
+        return known != null ? known.root() : lostTimers ? Root.UNKNOWN : initial;
     }
 
     /**
      * Notes the timers that a fold has scheduled or cancelled. The restore undoes a caller's change to a timer, so that
-     * keeps its root.
+     * keeps its root, unless the change has made it fire long before the restored one will.
      *
      * @param fired the key of the fold's own timer, or null
-     * @param existed whether a timer was pending before the fold
+     * @param before returns the timer that was pending before the fold, or null
      */
-    void folded(Root root, @Nullable String fired, List<ManagedTables.Prepared> actions, Predicate<String> existed) {
+    void folded(
+            Root root,
+            @Nullable String fired,
+            List<ManagedTables.Prepared> actions,
+            Function<String, ManagedState.@Nullable Timer> before,
+            long nowMillis) {
         if (fired != null) {
             timers.remove(ListedOutcome.ofTimer(fired));
         }
         for (ManagedTables.Prepared each : actions) {
-            boolean schedules = each.action() instanceof Action.Schedule;
-            if (!schedules && !(each.action() instanceof Action.Cancel)) {
+            if (!(each.action() instanceof Action.Schedule) && !(each.action() instanceof Action.Cancel)) {
                 continue;
             }
             String key = each.action().key();
             UUID hash = ListedOutcome.ofTimer(key);
-            Root known = timers.get(hash);
-            boolean isInitial = known == null && !key.equals(fired) && existed.test(key);
-            if (root.equals(initial) || (!schedules && Root.CALLER.equals(known))) {
+            Tracked known = timers.get(hash);
+            ManagedState.Timer pending = known != null || key.equals(fired) ? null : before.apply(key);
+            Tracked former = pending == null ? known : new Tracked(ofTimer(key), pending.dueMillis());
+            boolean isCallers = former != null && former.root().equals(Root.CALLER);
+            if (root.equals(initial)) {
                 timers.remove(hash);
-            } else if (schedules && !isInitial && (known == null || known.equals(Root.CALLER))) {
-                track(hash, root);
-            } else if (!schedules && isInitial) {
-                track(hash, ofTimer(key));
+            } else if (each.action() instanceof Action.Schedule schedule) {
+                long due = nowMillis + schedule.delay().toMillis();
+                if (former == null || isCallers || due < former.dueMillis() - EARLIER_MILLIS) {
+                    track(hash, new Tracked(root, due));
+                }
+            } else if (isCallers) {
+                timers.remove(hash);
+            } else if (former != null) {
+                track(hash, former);
             }
         }
     }
 
-    private void track(UUID timer, Root root) {
+    private void track(UUID timer, Tracked tracked) {
         if (timers.size() < TRACKED_MAX || timers.containsKey(timer)) {
-            timers.put(timer, root);
+            timers.put(timer, tracked);
         } else {
             lostTimers = true;
         }

@@ -125,6 +125,10 @@ class EffectRunnerTest {
         assertThat(outcome).isNotDone();
     }
 
+    private static MachineMessage givenUp(String note) {
+        return new MachineMessage.Delivered(7, CODEC.encode(new Note(note)), null, true);
+    }
+
     @Test
     void theLastAttemptEndsWithTheCommandOfTheLimit() {
         AttemptLimit<Mail> limit = new AttemptLimit<>(2, (mail, error) -> new Note(mail.text() + ", " + error));
@@ -132,9 +136,9 @@ class EffectRunnerTest {
         EffectHandler<Mail> working = limit.on((mail, delivery) -> completedFuture(null));
 
         assertThat(errorOf(run(1, failing))).isEqualTo(down.toString());
-        assertThat(run(2, failing)).isCompletedWithValue(delivered("hello, " + down));
+        assertThat(run(2, failing)).isCompletedWithValue(givenUp("hello, " + down));
         assertThat(run(2, working)).isCompletedWithValue(delivered(null));
-        assertThat(run(3, working)).isCompletedWithValue(delivered("hello, it timed out"));
+        assertThat(run(3, working)).isCompletedWithValue(givenUp("hello, it timed out"));
     }
 
     @Test

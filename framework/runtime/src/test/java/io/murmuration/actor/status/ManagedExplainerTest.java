@@ -102,12 +102,12 @@ final class ManagedExplainerTest {
 
     @Test
     void namesWhatTimersAwaitAndCountsTheDroppedOnes() {
-        blocked = new ManagedView.Blocked(3, 0, null, UnreadableValues.Counts.NONE, List.of("//awaiting/memory"), 0);
+        blocked = new ManagedView.Blocked(3, 0, null, UnreadableValues.Counts.NONE, List.of("//awaiting/memory"), 0, 0);
         assertThat(only(Kind.TIMERS_OVERDUE)).contains("Timers wait for memory. They fire by themselves");
 
         var first = new ManagedState.Timer(
                 "t", 0, 0, new Encoded(1, "Credit", new byte[0]), new ManagedState.SetAside("a bug"));
-        blocked = new ManagedView.Blocked(0, 9, first, UnreadableValues.Counts.NONE, List.of(), 1_200);
+        blocked = new ManagedView.Blocked(0, 9, first, UnreadableValues.Counts.NONE, List.of(), 1_200, 0);
         assertThat(only(Kind.TIMERS_SET_ASIDE)).contains("a bug", "timers retry --all", "1,200 dropped");
     }
 
@@ -115,7 +115,7 @@ final class ManagedExplainerTest {
     void namesAHoldAndItsRemedyInPlaceOfLateWork() {
         held = Set.of(HeldWork.EFFECTS, HeldWork.TIMERS);
         stuckMillis = HOUR;
-        blocked = new ManagedView.Blocked(2, 0, null, UnreadableValues.Counts.NONE, List.of(TimerHold.QUEUE), 0);
+        blocked = new ManagedView.Blocked(2, 0, null, UnreadableValues.Counts.NONE, List.of(TimerHold.QUEUE), 0, 0);
 
         assertThat(only(Kind.HELD)).contains("holds timers, effects", "remove it from murmuration.hold");
 
@@ -132,7 +132,7 @@ final class ManagedExplainerTest {
 
     @Test
     void aFollowerWithoutTheHoldOfItsLeaderSaysSo() {
-        blocked = new ManagedView.Blocked(2, 0, null, UnreadableValues.Counts.NONE, List.of(TimerHold.QUEUE), 0);
+        blocked = new ManagedView.Blocked(2, 0, null, UnreadableValues.Counts.NONE, List.of(TimerHold.QUEUE), 0, 0);
         assertThat(explained().findings()).isEmpty();
 
         situation = Situation.following();

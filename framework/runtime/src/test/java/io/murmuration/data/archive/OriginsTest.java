@@ -3,6 +3,8 @@ package io.murmuration.data.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.apply.ManagedTables;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.request.Source.Dependency;
 import io.murmuration.data.archive.Origins.Repeats;
 import io.murmuration.data.archive.Origins.Root;
@@ -11,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which work after a cut a restored service does again. */
 class OriginsTest {
@@ -20,9 +24,12 @@ class OriginsTest {
     private static final Action CANCEL = new Action.Cancel("t");
 
     private final Origins origins = new Origins();
+    private long dueMillis;
 
     private void fold(Root root, String fired, Action action, boolean existed) {
-        origins.folded(root, fired, List.of(new ManagedTables.Prepared(action, null, 0, null)), key -> existed);
+        ManagedState.Timer timer =
+                existed ? new ManagedState.Timer("t", dueMillis, 0, new Encoded(1, "", new byte[0]), null) : null;
+        origins.folded(root, fired, List.of(new ManagedTables.Prepared(action, null, 0, null)), key -> timer, 0);
     }
 
     @Test
@@ -34,13 +41,25 @@ class OriginsTest {
     }
 
     @Test
-    void aTimerOfTheBackupReturnsWhateverCallersHaveDoneToIt() {
+    void aTimerOfTheBackupReturnsIfCallersHaveMovedOrCancelledIt() {
         fold(Root.CALLER, null, SCHEDULE, true);
         assertThat(origins.ofTimer("t")).isEqualTo(Root.PENDING);
 
         fold(Root.CALLER, null, CANCEL, true);
         fold(Root.CALLER, null, SCHEDULE, false);
         assertThat(origins.ofTimer("t")).isEqualTo(Root.PENDING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTimerThatACallerHasMovedFarForwardIsTheCallers(boolean cancelsFirst) {
+        dueMillis = Duration.ofDays(30).toMillis();
+        if (cancelsFirst) {
+            fold(Root.CALLER, null, CANCEL, true);
+        }
+        fold(Root.CALLER, null, SCHEDULE, !cancelsFirst);
+
+        assertThat(origins.ofTimer("t")).isEqualTo(Root.CALLER);
     }
 
     @Test

@@ -95,6 +95,9 @@ public final class EntryApplier {
             results.folded(change);
         }
         state.install(next, change);
+        if (state.rules().storesHold()) {
+            OutcomeEntries.folded(state.managed(), next, change);
+        }
         if (next.timer() != null) {
             state.managed().timers.cancel(next.timer().key());
         } else if (next.effect() != null && next.payload() instanceof Payload.EffectCompleted completed) {
@@ -102,9 +105,6 @@ public final class EntryApplier {
         }
         chain.add(next, change.result().kind(), change.result().digest());
         state.perform(change);
-        if (state.rules().storesHold() && state.managed().outcomes.isActive()) {
-            OutcomeEntries.folded(state.managed().outcomes, next, change);
-        }
     }
 
     private void open(PreparedEntry next, Payload.OpenSession asked, @Nullable ReplyBatcher answers) {

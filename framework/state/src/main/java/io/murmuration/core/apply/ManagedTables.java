@@ -21,7 +21,6 @@ import io.murmuration.machine.Action;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.machine.internal.Calls;
-import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import java.util.ArrayList;
@@ -85,7 +84,7 @@ public final class ManagedTables {
                 : new RowKeys(rows, state.retention(), counters.keys());
         version = state.version();
         hold = new StoredHold(state.held());
-        outcomes = new ListedOutcomes(rows, this::areRows);
+        outcomes = new ListedOutcomes(rows, this::areRows, effect -> ((RowEffects) effects).ownerOf(effect));
     }
 
     public boolean isEmpty() {
@@ -103,20 +102,13 @@ public final class ManagedTables {
         }
         RowCounters counters = new RowCounters(
                 ((RowTimers) timers).counters(), ((RowEffects) effects).counters(), ((RowKeys) keys).counters());
-        return new ManagedState(
-                version, List.of(), List.of(), keys.retention(), List.of(), counters, HeldWork.bits(hold.kinds()));
+        return new ManagedState(version, List.of(), List.of(), keys.retention(), List.of(), counters, hold.bits());
     }
 
     /** Also reads any rows into the heap, which only tests can afford. */
     ManagedState listed() {
         return new ManagedState(
-                version,
-                timers.copy(),
-                effects.copy(),
-                keys.retention(),
-                keys.copy(),
-                null,
-                HeldWork.bits(hold.kinds()));
+                version, timers.copy(), effects.copy(), keys.retention(), keys.copy(), null, hold.bits());
     }
 
     /** Moves everything from the heap into rows, in an order that is the same on all replicas. */

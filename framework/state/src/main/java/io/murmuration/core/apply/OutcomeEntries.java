@@ -5,11 +5,12 @@ import io.murmuration.core.apply.rows.ListedOutcome;
 import io.murmuration.core.apply.rows.ListedOutcomes;
 import io.murmuration.core.apply.rows.ListedOutcomes.Match;
 import io.murmuration.core.apply.rows.ListedOutcomes.Verdict;
+import io.murmuration.core.apply.rows.WorkRoots;
+import io.murmuration.core.apply.rows.WorkRoots.Root;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SourcedCommand;
-import io.murmuration.machine.Action;
 import io.murmuration.machine.internal.HeldWork;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,13 @@ final class OutcomeEntries {
     /** An outcome whose repetition may have been delivered already would stand for a later effect, so it is refused. */
     static Reply store(String texts, AppliedState<?> state, LogTime now) {
         ManagedTables tables = state.managed();
+        if (texts.isEmpty()) {
+            if (tables.hold.awaitsList() && tables.areRows()) {
+                tables.outcomes.begin(now.elapsedMillis());
+            }
+            tables.hold.listIsStored();
+            return Reply.Replied.VOID;
+        }
         List<ListedOutcome> outcomes = new ArrayList<>();
         for (String text : texts.split(" ", -1)) {
             ListedOutcome outcome = ListedOutcome.parse(text);
@@ -30,7 +38,7 @@ final class OutcomeEntries {
                 return new Reply.Declined(
                         "A field \"match\" of the list is malformed. Use the list as it was written.");
             }
-            if (!tables.areRows() || !state.members().predecessors().groups().contains(outcome.restoredFrom())) {
+            if (!tables.areRows() || !outcome.belongsTo(state.members().predecessors())) {
                 return new Reply.Declined("The group was not restored from the backup that the list belongs to."
                         + " Use the URL of a restored node, and the list that was written with its backup."
                         + " After a resharding it does not apply, so restore without --shards first.");
@@ -46,9 +54,9 @@ final class OutcomeEntries {
         return Reply.Replied.VOID;
     }
 
-    static Reply complete(String id, ManagedTables tables, LogTime now) {
+    static Reply complete(String id, ManagedTables tables, PreparedEntry next) {
         if (id.isEmpty()) {
-            return decideAll(Verdict.COMPLETE, tables, now);
+            return decideAll(Verdict.COMPLETE, tables, next);
         }
         ManagedState.Effect effect = tables.effects.find(id);
         if (effect == null) {
@@ -65,14 +73,14 @@ final class OutcomeEntries {
             return new Reply.Declined("The effect does not wait for a decision, so it is delivered. To remove it"
                     + " without a result, discard it.");
         }
-        tables.outcomes.decide(effect, Verdict.COMPLETE, now.elapsedMillis());
+        tables.outcomes.decide(effect, Verdict.COMPLETE, next.time().elapsedMillis());
         tables.effects.report(queue);
         return Reply.Replied.VOID;
     }
 
-    static Reply decideAll(Verdict verdict, ManagedTables tables, LogTime now) {
+    static Reply decideAll(Verdict verdict, ManagedTables tables, PreparedEntry next) {
         if (tables.outcomes.isActive()) {
-            tables.outcomes.decide(null, verdict, now.elapsedMillis());
+            tables.outcomes.decideAll(verdict, next.index(), next.time().elapsedMillis());
         }
         return Reply.Replied.VOID;
     }
@@ -85,21 +93,27 @@ final class OutcomeEntries {
         }
     }
 
-    static void folded(ListedOutcomes outcomes, PreparedEntry next, Change change) {
-        ManagedState.Timer timer = next.timer();
-        boolean byCaller = next.payload() instanceof Payload.Proposed proposed
-                && !SourcedCommand.hasDependency(proposed.command());
-        for (ManagedTables.Prepared each : change.actions()) {
-            if (each.action() instanceof Action.Emit && byCaller) {
-                outcomes.emittedByCaller(next.index(), each.action().key(), Objects.requireNonNull(each.value()));
-            } else if (each.action() instanceof Action.Emit && timer != null) {
-                outcomes.emittedByTimer(next.index(), timer.key(), timer.dueMillis());
-            }
+    /** Notes what the work of a fold follows from, before it is performed. */
+    static void folded(ManagedTables tables, PreparedEntry next, Change change) {
+        if (!tables.outcomes.appliesAt(next.time().elapsedMillis())
+                && !(tables.hold.awaitsList() && tables.areRows())) {
+            return;
         }
+        WorkRoots roots = tables.outcomes.roots;
+        String fired = next.timer() == null ? null : next.timer().key();
+        Root root = Root.BACKUP;
+        if (fired != null) {
+            root = roots.ofTimer(fired);
+        } else if (next.effect() != null) {
+            root = roots.of(next.effect());
+        } else if (next.payload() instanceof Payload.Proposed proposed) {
+            root = SourcedCommand.hasDependency(proposed.command()) ? Root.OTHER_SHARD : Root.CALLER;
+        }
+        roots.folded(next.index(), root, fired, change.actions(), key -> tables.timers.get(key) != null);
     }
 
     static void end(ManagedTables tables, PreparedEntry next) {
-        if (tables.outcomes.isActive()) {
+        if (tables.outcomes.isActive() || tables.outcomes.unrepeatedCount() > 0) {
             Set<HeldWork> held = tables.hold.kinds();
             tables.outcomes.advance(
                     next.index(),

@@ -7,16 +7,34 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of work that an operator has held in a group, and the leader's answer to the latest request. Only the kinds
- * are in snapshots, so an operator who finds no answer repeats the request. Not thread-safe.
+ * The kinds of work that an operator has held in a group, and the leader's answer to the latest request. That answer is
+ * not in snapshots, so an operator who finds no answer repeats the request. Not thread-safe.
  */
 public final class StoredHold {
+    /** In the stored form: the state is from an undo, and its effects stay held until it has the list. */
+    public static final int AWAITS_LIST = 8;
+
     private Set<HeldWork> kinds;
+    private boolean awaitsList;
     private long request;
     private Payload.@Nullable HoldReport report;
 
     StoredHold(int bits) {
         kinds = HeldWork.ofBits(bits);
+        awaitsList = (bits & AWAITS_LIST) != 0;
+    }
+
+    /** The stored form. */
+    int bits() {
+        return HeldWork.bits(kinds) | (awaitsList ? AWAITS_LIST : 0);
+    }
+
+    boolean awaitsList() {
+        return awaitsList;
+    }
+
+    void listIsStored() {
+        awaitsList = false;
     }
 
     public Set<HeldWork> kinds() {
@@ -40,6 +58,11 @@ public final class StoredHold {
             named = HeldWork.bits(HeldWork.parse(words));
         } catch (IllegalArgumentException malformed) {
             return new Reply.Declined("The kinds of work must be any of timers, effects and projections.");
+        }
+        if (!holds && awaitsList && HeldWork.ofBits(named).contains(HeldWork.EFFECTS)) {
+            return new Reply.Declined("The group was restored by an undo, and would deliver effects a second time."
+                    + " Add --outcomes with the file BACKUP.effects.jsonl. If that is lost, write it again with"
+                    + " restore --until and the same time. To accept the repetitions, name an empty file.");
         }
         kinds = HeldWork.ofBits(holds ? HeldWork.bits(kinds) | named : HeldWork.bits(kinds) & ~named);
         request = index;

@@ -25,8 +25,8 @@ final class SystemCommands {
             case HOLD -> tables.hold.change(true, intervention.target(), next.index());
             case RELEASE -> tables.hold.change(false, intervention.target(), next.index());
             case STORE_OUTCOMES -> OutcomeEntries.store(intervention.target(), state, now);
-            case COMPLETE_EFFECT -> OutcomeEntries.complete(intervention.target(), tables, now);
-            case DELIVER_EFFECTS -> OutcomeEntries.decideAll(Verdict.DELIVER, tables, now);
+            case COMPLETE_EFFECT -> OutcomeEntries.complete(intervention.target(), tables, next);
+            case DELIVER_EFFECTS -> OutcomeEntries.decideAll(Verdict.DELIVER, tables, next);
             case RETRY_TIMER -> timer(intervention.target(), false, state, now);
             case DISCARD_TIMER -> timer(intervention.target(), true, state, now);
             case RETRY_TIMERS -> retryAll(tables, now);
@@ -100,7 +100,9 @@ final class SystemCommands {
     private static Reply effect(String id, boolean discard, ManagedTables tables, LogTime now) {
         ManagedState.Effect effect = tables.effects.find(id);
         if (effect == null) {
-            return new Reply.Declined("No effect with this id is pending. It may have been delivered.");
+            return discard && tables.outcomes.dismiss(id)
+                    ? Reply.Replied.VOID
+                    : new Reply.Declined("No effect with this id is pending. It may have been delivered.");
         }
         String queue = ManagedState.nameOf(effect.key());
         ManagedState.Effect first = Objects.requireNonNull(tables.effects.first(queue));

@@ -7,15 +7,21 @@ import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.apply.rows.ListedOutcome;
 import io.murmuration.core.apply.rows.ListedOutcome.Certainty;
+import io.murmuration.core.apply.rows.RowEffects;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Fork;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Predecessors;
+import io.murmuration.core.model.request.Source;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand.Kind;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.CellKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +35,7 @@ import org.junit.jupiter.api.Test;
 /** A restored leader recognizes the effects that the outside world has already. */
 class ListedOutcomesTest {
     private static final UUID OLD = new UUID(7, 7);
+    private static final long CUT = 0;
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     sealed interface Change {
@@ -43,6 +50,14 @@ class ListedOutcomesTest {
     record Buy(String key, int cents) implements Change, Command<Void> {}
 
     record Charged(String key, String number) implements Change, Command<Void> {}
+
+    /** Leads to a charge through a sent command, or with a delay through a timer. */
+    record Order(String key, int cents, Duration delay) implements Change, Command<Void> {}
+
+    /** Charges under a key that a repetition does not have. */
+    record Bill(String key, int cents) implements Change, Command<Void> {}
+
+    record Plan(String key, String timer, Bill bill) implements Change, Command<Void> {}
 
     record Charge(String key, int cents) {}
 
@@ -60,10 +75,20 @@ class ListedOutcomesTest {
             })
             .on(Buy.class, (paid, it, meta) -> Applied.of(paid).emit(it.key(), new Charge(it.key(), it.cents())))
             .on(
+                    Order.class,
+                    (paid, it, meta) -> it.delay().isZero()
+                            ? Applied.of(paid).emit(it.key(), new Buy(it.key(), it.cents()))
+                            : Applied.of(paid).schedule("order", it.delay(), new Buy(it.key(), it.cents())))
+            .on(Plan.class, (paid, it, meta) -> Applied.of(paid).schedule(it.timer(), MINUTE, it.bill()))
+            .on(
+                    Bill.class,
+                    (paid, it, meta) -> Applied.of(paid).emit(meta.id().toString(), new Charge(it.key(), it.cents())))
+            .on(
                     Charged.class,
                     (paid, it, meta) -> Applied.of(paid + 1).emit(it.key(), new Receipt(it.key(), it.number())))
             .emitting(Charge.class)
             .emitting(Receipt.class)
+            .emitting(Buy.class)
             .build();
 
     private LoneLeader leader = restored(false);
@@ -71,20 +96,37 @@ class ListedOutcomesTest {
 
     private static LoneLeader restored(boolean onDisk) {
         LoneLeader leader = new LoneLeader(MACHINE, FeatureLevel.BOUNDED_REPLIES, onDisk);
-        leader.commit(new Payload.MembersSet(
-                leader.machine.appliedState().members().withPredecessors(Predecessors.restoredFrom(OLD))));
+        leader.commit(new Payload.MembersSet(leader.machine
+                .appliedState()
+                .members()
+                .withPredecessors(Predecessors.restoredFrom(OLD).withForks(List.of(new Fork(OLD, EntryId.NONE))))));
         leader.intervene(Kind.HOLD, "timers,effects");
+        leader.results = effect -> effect instanceof Buy sent ? sent : null;
         return leader;
     }
 
     private void list(String key, Object effect, Duration after, Certainty certainty, Command<?> result) {
+        list(key, key, effect, after, certainty, result, new UUID(0, list.size()));
+    }
+
+    private void list(
+            String entity,
+            String key,
+            Object effect,
+            Duration after,
+            Certainty certainty,
+            Command<?> result,
+            UUID replaces) {
         Encoded value = leader.codec.encode(effect);
         list.add(new ListedOutcome(
                 OLD,
+                CUT,
                 new UUID(0, list.size()),
+                replaces,
                 1,
                 ListedOutcome.identityOf(key, value),
                 ListedOutcome.similarityOf(key, value),
+                ListedOutcome.emitterOf(CellKeys.entity("", entity), value),
                 after.toMillis(),
                 certainty,
                 result == null ? null : leader.codec.encode(result)));
@@ -235,13 +277,13 @@ class ListedOutcomesTest {
 
     @Test
     void deliveringAnotherValueLeavesTheOutcomeForItsRepetition() {
+        leader.ask(null, new Order("ann", 3, Duration.ofMillis(1)));
+        leader.ask(null, new Subscribe("ann", 10, 1, MINUTE));
         listCharge("ann", 10, Certainty.REPEATS);
         release();
-        leader.ask(null, new Subscribe("ann", 3, 1, Duration.ZERO));
         leader.pass(10);
         leader.intervene(Kind.RETRY_EFFECT, idOf("ann"));
 
-        leader.ask(null, new Subscribe("ann", 10, 1, MINUTE));
         leader.skip(MINUTE.multipliedBy(2));
 
         assertThat(leader.delivered).containsExactly(new Charge("ann", 3), new Receipt("ann", "old"));
@@ -251,9 +293,9 @@ class ListedOutcomesTest {
     void anOutcomeWithoutARepetitionSkipsNoLaterEffectAndExpires() {
         listCharge("ann", 10, Certainty.REPEATS);
         listCharge("bob", 10, Certainty.REPEATS);
-        release();
         leader.ask(null, new Subscribe("ann", 10, 1, Duration.ofMinutes(30)));
         leader.ask(null, new Subscribe("bob", 10, 1, Duration.ofHours(2)));
+        release();
 
         leader.skip(Duration.ofMinutes(31));
         assertThat(waiting()).singleElement().asString().contains("may be a new one");
@@ -268,25 +310,139 @@ class ListedOutcomesTest {
     }
 
     @Test
-    void theEffectOfATimerThatMayHaveFiredAfterTheArchiveWaits() {
+    void whatTheOldServiceMayHaveDoneAfterTheArchiveWaitsHoweverItIsReached() {
+        leader.ask(null, new Subscribe("ann", 10, 1, MINUTE));
+        leader.ask(null, new Order("bob", 20, Duration.ZERO));
+        leader.ask(null, new Subscribe("later", 30, 1, Duration.ofMinutes(20)));
+        list.add(ListedOutcome.uncovered(OLD, CUT, 90_000));
+        release();
+        leader.ask(null, new Order("new", 40, Duration.ZERO));
+
+        leader.skip(Duration.ofMinutes(21));
+        assertThat(waiting()).hasSize(2).allMatch(why -> why.contains("that the archive lacks"));
+
+        leader.intervene(Kind.COMPLETE_EFFECT, idOf("ann"));
+        leader.intervene(Kind.RETRY_EFFECT, idOf("bob"));
+        leader.pass(10);
+        assertThat(leader.delivered)
+                .filteredOn(Charge.class::isInstance)
+                .containsExactly(new Charge("new", 40), new Charge("later", 30), new Charge("bob", 20));
+    }
+
+    @Test
+    void aRepetitionWithAnotherKeyOrTypeWaitsAndOneOutcomeCompletesOnlyOne() {
+        leader.ask(null, new Plan("ann", "first", new Bill("ann", 10)));
+        leader.ask(null, new Plan("ann", "second", new Bill("ann", 10)));
+        leader.ask(null, new Subscribe("bob", 10, 1, MINUTE));
+        list(
+                "ann",
+                "old id",
+                new Charge("ann", 10),
+                MINUTE,
+                Certainty.REPEATS,
+                new Charged("ann", "old"),
+                new UUID(0, 0));
+        list("bob", new Receipt("bob", "renamed"), MINUTE, Certainty.REPEATS, null);
+        leader.intervene(Kind.HOLD, "effects");
+        store(list);
+        leader.intervene(Kind.RELEASE, "timers");
+        leader.skip(MINUTE.multipliedBy(2));
+
+        leader.intervene(Kind.COMPLETE_EFFECT, "");
+        leader.intervene(Kind.RELEASE, "effects");
+        leader.skip(MINUTE);
+
+        assertThat(leader.delivered).containsExactlyInAnyOrder(new Charge("ann", 10), new Receipt("ann", "old"));
+        assertThat(waiting()).singleElement().asString().contains("of another type");
+    }
+
+    @Test
+    void aDecisionForAllCompletesNothingThatMayFollowFromANewCommand() {
+        leader.ask(null, new Subscribe("ann", 10, 1, MINUTE.multipliedBy(3)));
+        listCharge("ann", 99, Certainty.REPEATS);
+        listCharge("bob", 99, Certainty.REPEATS);
+        release();
+        leader.intervene(Kind.COMPLETE_EFFECT, "");
+
+        leader.ask(null, new Order("ann", 500, Duration.ZERO));
+        leader.ask(null, new Order("ann", 600, MINUTE));
+        leader.propose(SourcedCommand.wrap(new Source.Dependency(OLD, 1), leader.codec.encode(new Buy("bob", 700))));
+        leader.skip(MINUTE.multipliedBy(4));
+
+        assertThat(leader.delivered)
+                .containsExactly(
+                        new Buy("ann", 500), new Charge("ann", 500), new Charge("ann", 600), new Receipt("ann", "old"));
+        assertThat(waiting()).singleElement().asString().contains("value differs");
+    }
+
+    @Test
+    void outcomesThatExpireUnusedAreShownUntilTheyAreDiscarded() {
+        leader.ask(null, new Subscribe("ann", 10, 1, MINUTE));
+        listCharge("ann", 10, Certainty.REPEATS);
+        IntStream.range(0, 300).forEach(each -> listCharge("wrong" + each, 10, Certainty.REPEATS));
+        release();
+        leader.skip(Duration.ofMinutes(90));
+        leader.restart(MACHINE);
+
+        assertThat(tables().outcomes.isActive()).isFalse();
+        leader.intervene(Kind.DISCARD_EFFECT, list.get(1).id().toString());
+        leader.intervene(Kind.DISCARD_EFFECT, "no id");
+        List<UUID> shown = new ArrayList<>();
+        long after = -1;
+        for (boolean more = true; more; ) {
+            var page = tables().outcomes.withUnrepeated(((RowEffects) tables().effects).page(after, 70), after, 70);
+            page.items().forEach(item -> shown.add(item.value().id()));
+            after = page.items().get(page.items().size() - 1).sequence();
+            more = page.more();
+            assertThat(page.total()).isEqualTo(299);
+        }
+        assertThat(shown)
+                .containsExactlyInAnyOrderElementsOf(
+                        list.stream().skip(2).map(ListedOutcome::id).toList());
+
+        leader.skip(Duration.ofDays(7).plusHours(1));
+        assertThat(tables().outcomes.unrepeatedCount()).isZero();
+    }
+
+    @Test
+    void aHandlerThatReturnsItsEffectIsToldFromASentCommand() {
+        leader.intervene(Kind.RELEASE, "timers,effects");
+        leader.ask(null, new Order("ann", 10, Duration.ZERO));
+        leader.pass(10);
+
+        assertThat(leader.log)
+                .map(entry -> entry.payload().unevaluated())
+                .filteredOn(Payload.EffectCompleted.class::isInstance)
+                .map(payload -> ((Payload.EffectCompleted) payload).note())
+                .containsExactly(Payload.EffectCompleted.Note.ECHOED, Payload.EffectCompleted.Note.NONE);
+    }
+
+    @Test
+    void anOutcomeOfASecondUndoReplacesTheOneThatItsEffectHasUsedUp() {
         leader.ask(null, new Subscribe("ann", 10, 2, MINUTE));
-        UUID timer = ListedOutcome.ofTimer("ann/renew");
-        list.add(new ListedOutcome(OLD, timer, 1, timer, timer, 90_000, Certainty.UNKNOWN, null));
+        listCharge("ann", 10, Certainty.UNKNOWN);
+        store(list);
+        list(
+                "ann",
+                "ann",
+                new Charge("ann", 10),
+                MINUTE,
+                Certainty.REPEATS,
+                new Charged("ann", "old"),
+                list.get(0).id());
         release();
 
         leader.skip(MINUTE.multipliedBy(3));
-        assertThat(waiting()).singleElement().asString().contains("its timer may have fired");
 
-        leader.intervene(Kind.COMPLETE_EFFECT, idOf("ann"));
-        leader.pass(10);
-        assertThat(leader.delivered).containsExactly(new Charge("ann", 10));
+        assertThat(leader.delivered).containsExactly(new Receipt("ann", "old"), new Charge("ann", 10));
     }
 
     @Test
     void aListIsRefusedWithoutAHoldOrForAnotherGroupOrIfMalformed() {
         listCharge("ann", 10, Certainty.REPEATS);
 
-        store(List.of(list.get(0).forRestoreOf(LoneLeader.ID, 0)));
+        store(List.of(list.get(0).forRestoreOf(LoneLeader.ID, CUT, 0)));
+        store(List.of(list.get(0).forRestoreOf(OLD, CUT + 1, 0)));
         leader.intervene(Kind.STORE_OUTCOMES, list.get(0).text() + " AQ==");
         leader.intervene(Kind.RELEASE, "effects");
         store(list);
@@ -299,16 +455,20 @@ class ListedOutcomesTest {
         Encoded value = new Encoded(33, "Charge#2", new byte[] {1});
         ListedOutcome outcome = new ListedOutcome(
                 OLD,
+                2,
                 new UUID(1, 2),
+                new UUID(1, 1),
                 3,
                 ListedOutcome.identityOf("ann", value),
                 ListedOutcome.similarityOf("ann", value),
+                ListedOutcome.emitterOf(new byte[] {1}, value),
                 4,
                 Certainty.COMPLETED,
                 value);
 
         assertThat(outcome.text())
-                .isEqualTo("AQcHAQL7y5D9sKuEvEz4lcmoq/ick1m9w5idvruSy5kBgZXH1Y+w7v1hAwQBIQhDaGFyZ2UjMgEB");
+                .isEqualTo("AQcHAQIBAfvLkP2wq4S8TPiVyair+JyTWb3DmJ2+u5LLmQGBlcfVj7Du/WHT"
+                        + "8MLzpceU912tkv7i/bGf32oCAwQBIQhDaGFyZ2UjMgEB");
         assertThat(ListedOutcome.parse(outcome.text())).isEqualTo(outcome);
     }
 }

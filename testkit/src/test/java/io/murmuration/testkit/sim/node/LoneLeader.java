@@ -175,8 +175,12 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
 
     /** Logs an operator's command. */
     void intervene(SystemCommand.Kind kind, String target) {
+        propose(new SystemCommand(kind, target).encoded());
+    }
+
+    void propose(Encoded command) {
         sequence++;
-        commit(new Payload.Proposed(1, sequence, sequence, new SystemCommand(kind, target).encoded()));
+        commit(new Payload.Proposed(1, sequence, sequence, command));
     }
 
     /** Lets much time pass, in the longest steps that count in full. */

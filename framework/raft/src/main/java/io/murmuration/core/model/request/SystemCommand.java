@@ -61,7 +61,7 @@ public record SystemCommand(Kind kind, String target) {
         HOLD,
         /** Removes them from it. */
         RELEASE,
-        /** Stores outcomes from the list of a restore. The target has their texts, separated by spaces. */
+        /** Stores outcomes from the list of a restore. The target has their texts, or is empty after the last. */
         STORE_OUTCOMES,
         /** Lets a doubtful effect complete with its listed result. An empty target stands for all. */
         COMPLETE_EFFECT,

@@ -4,6 +4,7 @@ import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.leader.LeaderPort.Attempt;
+import io.murmuration.core.apply.rows.ListedOutcome;
 import io.murmuration.core.apply.rows.ListedOutcomes;
 import io.murmuration.core.apply.rows.ListedOutcomes.Verdict;
 import io.murmuration.core.apply.rows.RowEffects;
@@ -14,6 +15,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Payload.EffectCompleted.Note;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.spi.Relayed;
@@ -65,6 +67,10 @@ final class Deliveries {
 
     private Receivers<Head> receivers;
     private final Map<String, Head> heads = new HashMap<>();
+
+    /** By the id of a listed outcome, the head that is being completed with it. */
+    private final Map<UUID, Head> claimed = new HashMap<>();
+
     private final PartitionTurns<Head> fresh = turns();
 
     /** The retries whose time has come. */
@@ -145,6 +151,10 @@ final class Deliveries {
         boolean performed;
         boolean succeeded;
         boolean resultWaits;
+
+        /** The listed outcome with which it is being completed. */
+        @Nullable
+        UUID claim;
 
         /** Whether a hold has met its attempt, which is therefore its last. */
         boolean held;
@@ -279,6 +289,7 @@ final class Deliveries {
         running.clear();
         inFlight.clear();
         heads.clear();
+        claimed.clear();
         clearWaiting();
         holdingUp.clear();
         headsBy.clear();
@@ -348,6 +359,7 @@ final class Deliveries {
     }
 
     private void forget(Head head) {
+        claimed.remove(head.claim, head);
         head.hold(0);
         failing.remove(heads.remove(head.queue));
         holdingUp.remove(head);
@@ -501,18 +513,26 @@ final class Deliveries {
             head.waits = Math.min(head.waits + 1, Long.SIZE);
             head.resultWaits = false;
             retryLater(head, match.question(head.id), null, now);
-        } else if (inFlight.admits(head.account, bytes)) {
+        } else if (inFlight.admits(head.account, bytes) && claims(head, match.outcome())) {
             head.waits = Math.min(head.waits + 1, Long.SIZE); // If its result is refused, the retries back off.
             head.hold(bytes);
             head.succeeded = true;
             holdingUp.remove(head);
             failing.remove(head);
-            completions.accept(new Payload.EffectCompleted(head.queue, head.id, result));
+            completions.accept(
+                    new Payload.EffectCompleted(head.queue, head.id, result, null, noteOn(head, result, false)));
         } else {
             head.deadline = Deadline.after(now, limits.backoffNanos(1, head.id.hashCode()));
             retries.offer(head);
         }
         return true;
+    }
+
+    /** Effects with different keys can match one outcome, which only the entry of a completion uses up. */
+    private boolean claims(Head head, @Nullable ListedOutcome outcome) {
+        claimed.remove(head.claim, head);
+        head.claim = outcome == null ? null : outcome.id();
+        return outcome == null || claimed.putIfAbsent(outcome.id(), head) == null;
     }
 
     private void startOrWait(Head head, long now) {
@@ -644,7 +664,7 @@ final class Deliveries {
 
     /** Returns the entry that records a successful attempt, or null if the attempt was abandoned. */
     Payload.@Nullable EffectCompleted succeeded(
-            long attempt, @Nullable Encoded result, Source.@Nullable Dependency receiver) {
+            long attempt, @Nullable Encoded result, Source.@Nullable Dependency receiver, boolean givenUp) {
         Head head = finish(attempt);
         if (head == null) {
             return null;
@@ -658,7 +678,19 @@ final class Deliveries {
         holdingUp.remove(head);
         failing.remove(head);
         boolean logsSources = state.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS;
-        return new Payload.EffectCompleted(head.queue, head.id, result, logsSources ? receiver : null);
+        return new Payload.EffectCompleted(
+                head.queue, head.id, result, logsSources ? receiver : null, noteOn(head, result, givenUp));
+    }
+
+    private Note noteOn(Head head, @Nullable Encoded result, boolean givenUp) {
+        if (result == null || !state.rules().storesHold()) {
+            return Note.NONE;
+        } else if (givenUp) {
+            return Note.GIVEN_UP;
+        }
+        ManagedState.Effect effect =
+                result.manifest().equals(head.type) ? backlog().first(head.queue) : null;
+        return effect != null && effect.value().equals(result) && !isSent(effect) ? Note.ECHOED : Note.NONE;
     }
 
     void failed(long attempt, String error, @Nullable Throwable cause, long now) {

@@ -225,12 +225,13 @@ public final class LeaderTasks {
 
     /** An attempt has succeeded. The result is the handler's command, or null. */
     public void delivered(long attempt, @Nullable Encoded result) {
-        delivered(attempt, result, null);
+        delivered(attempt, result, null, false);
     }
 
-    /** The same, with the entry that has received a sent command. */
-    public void delivered(long attempt, @Nullable Encoded result, Source.@Nullable Dependency receiver) {
-        Payload completed = deliveries.succeeded(attempt, result, receiver);
+    /** The same, with the entry that has received a sent command, or for an effect that is given up. */
+    public void delivered(
+            long attempt, @Nullable Encoded result, Source.@Nullable Dependency receiver, boolean givenUp) {
+        Payload completed = deliveries.succeeded(attempt, result, receiver, givenUp);
         if (completed != null) {
             unsent.add(completed);
         }

@@ -156,7 +156,8 @@ final class ManagedObserver {
                         tables.timers.firstSetAside(),
                         countUnreadable(),
                         tables.timers.awaitingQueues(),
-                        state.counts().dropped()),
+                        state.counts().dropped(),
+                        tables.outcomes.unrepeatedCount()),
                 keyLimit,
                 setting,
                 tables.hold.kinds());

@@ -126,6 +126,7 @@ public record ManagedView(
      * @param unreadable what this release cannot read
      * @param awaited the queues of timers that are parked for another cause than the backlog
      * @param dropped the timers and results that are lost because their folds threw
+     * @param unrepeated the undone effects that a restored group has not repeated
      */
     public record Blocked(
             int parked,
@@ -133,9 +134,10 @@ public record ManagedView(
             ManagedState.@Nullable Timer firstSetAside,
             UnreadableValues.Counts unreadable,
             List<String> awaited,
-            long dropped) {
+            long dropped,
+            long unrepeated) {
         /** Nothing is blocked. */
-        public static final Blocked NONE = new Blocked(0, 0, null, UnreadableValues.Counts.NONE, List.of(), 0);
+        public static final Blocked NONE = new Blocked(0, 0, null, UnreadableValues.Counts.NONE, List.of(), 0, 0);
     }
 
     /**

@@ -1,18 +1,26 @@
 package io.murmuration.core.apply.rows;
 
+import static io.murmuration.core.apply.rows.OutcomeRows.BY_EMITTER;
+import static io.murmuration.core.apply.rows.OutcomeRows.BY_IDENTITY;
+import static io.murmuration.core.apply.rows.OutcomeRows.BY_SIMILARITY;
+import static io.murmuration.core.apply.rows.OutcomeRows.DECIDED;
+import static io.murmuration.core.apply.rows.OutcomeRows.STORED;
+import static io.murmuration.core.apply.rows.OutcomeRows.SUMMARY;
+import static io.murmuration.core.apply.rows.OutcomeRows.key;
+
 import io.murmuration.core.apply.rows.ListedOutcome.Certainty;
+import io.murmuration.core.apply.rows.WorkRoots.Root;
 import io.murmuration.core.apply.tables.EffectBacklog;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState.Effect;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.text.Remedy;
-import io.murmuration.machine.internal.KeyPrefixes;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,38 +37,22 @@ public final class ListedOutcomes {
     /** How long the list outlives twice the undone time. */
     private static final long LINGER_MILLIS = 3_600_000;
 
+    /** How long an outcome that has expired unused is shown. */
+    private static final long SHOWN_MILLIS = 7 * 24 * 3_600_000;
+
     private static final long RESTART_EVERY_MILLIS = 1_000;
     private static final int SWEEP_EVERY_ENTRIES = 8;
-    private static final int SWEEP_ROWS = 256;
-
-    private static final byte[] PREFIX = {KeyPrefixes.NO_ENTITY, KeyPrefixes.QUEUED, KeyPrefixes.OUTCOMES};
-
-    // After the prefix
-
-    /** The {@link Summary}, which is never deleted. */
-    private static final int SUMMARY = 0;
-    /** Identity, index and id, to an outcome that is not used up. */
-    private static final int BY_IDENTITY = 1;
-    /** Similarity, index and id, to the key of that row. */
-    private static final int BY_SIMILARITY = 2;
-    /** The id of each outcome that was stored. */
-    private static final int STORED = 3;
-    /** The id of a pending effect, to an operator's decision. */
-    private static final int DECIDED = 4;
-    /** The index of a caller's command, whose effects repeat nothing. */
-    private static final int NEW = 5;
-    /** The index of a timer that may also have fired after the archive's end. */
-    private static final int DOUBTED = 6;
 
     /** A verdict is stored as its position in this list. */
     private static final List<Verdict> VERDICTS = List.of(Verdict.ASK, Verdict.DELIVER, Verdict.COMPLETE);
 
-    private final ManagedRows rows;
-    private final BooleanSupplier areRows;
-    private @Nullable Summary summary;
+    public final WorkRoots roots;
 
-    /** No row is left before this key, so a sweep does not step over those that it has deleted. */
-    private byte[] swept = key(SUMMARY);
+    private final OutcomeRows rows;
+    private final UnrepeatedEffects unrepeated;
+    private final BooleanSupplier areRows;
+    private final Function<Effect, byte[]> owners;
+    private @Nullable Summary summary;
 
     /** What the leader does about an effect. */
     public enum Verdict {
@@ -72,29 +64,48 @@ public final class ListedOutcomes {
         COMPLETE
     }
 
+    /** Why an effect may be a repetition. */
+    public enum Likeness {
+        /** An outcome has its id, or its key and value. */
+        EQUAL,
+        /** An outcome has its key and type. */
+        OTHER_VALUE,
+        /** An outcome has its entity and type. */
+        OTHER_KEY,
+        /** An outcome has its entity. */
+        OTHER_TYPE,
+        /** The list cannot have its outcome. */
+        UNCOVERED
+    }
+
     /**
      * What the list says about an effect.
      *
-     * @param outcome null if none is listed, but the effect's timer may have fired after the archive's end
-     * @param equal whether the outcome is of the same value, and not only of the same key and type
+     * @param outcome the one that the effect would use up, or null
      */
-    public record Match(Verdict verdict, @Nullable ListedOutcome outcome, boolean equal) {
+    public record Match(Verdict verdict, @Nullable ListedOutcome outcome, Likeness likeness) {
         public @Nullable Encoded result() {
             return outcome == null ? null : outcome.result();
         }
 
+        /** If a different effect is delivered, the repetition may yet come. */
+        public boolean usesUp() {
+            return likeness == Likeness.EQUAL || verdict != Verdict.DELIVER;
+        }
+
         /** Says why the effect waits, as a clause. */
         public String question(UUID effect) {
-            String why;
-            if (outcome == null) {
-                why = "its timer may have fired after the end of the archive";
-            } else if (outcome.certainty() == Certainty.UNKNOWN) {
-                why = "the outcome of the undone effect " + outcome.id() + " is unknown";
-            } else if (equal) {
-                why = "it equals the undone effect " + outcome.id() + ", but may be a new one";
-            } else {
-                why = "its value differs from that of the undone effect " + outcome.id();
-            }
+            String undone = outcome == null ? "" : "the undone effect " + outcome.id();
+            String why = switch (likeness) {
+                case EQUAL ->
+                    Objects.requireNonNull(outcome).certainty() == Certainty.UNKNOWN
+                            ? "the outcome of " + undone + " is unknown"
+                            : "it equals " + undone + ", but may be a new one";
+                case OTHER_VALUE -> "its value differs from that of " + undone;
+                case OTHER_KEY -> "its entity has emitted " + undone + " with another key";
+                case OTHER_TYPE -> "its entity has not repeated an undone effect of another type";
+                case UNCOVERED -> "the old service may have delivered it at a time that the archive lacks";
+            };
             return "it waits for a decision, because " + why
                     + ". Deliver it with " + Remedy.command("effects retry " + effect) + ", or skip its handler with "
                     + Remedy.completeEffect(effect);
@@ -117,23 +128,37 @@ public final class ListedOutcomes {
         /** The outcomes up to this index have expired, so the rows no longer tell that they were stored. */
         long expiredIndex;
 
+        /** From this index, and for this long, the list may lack the outcome of any effect. */
+        long uncoveredIndex = Long.MAX_VALUE;
+
+        long uncoveredMillis;
+
         /** The operator's decision for all doubtful effects. */
         Verdict standing = Verdict.ASK;
+
+        long standingIndex;
+
+        /** The number of outcomes that have expired unused, and until when they are shown. */
+        long unrepeated;
+
+        long shownUntilMillis;
 
         void extendFrom(long nowMillis) {
             endMillis = Math.max(endMillis, nowMillis + 2 * spanMillis + LINGER_MILLIS);
         }
     }
 
-    public ListedOutcomes(ManagedRows rows, BooleanSupplier areRows) {
+    public ListedOutcomes(ManagedRows rows, BooleanSupplier areRows, Function<Effect, byte[]> owners) {
+        this.owners = owners;
         this.areRows = areRows;
-        this.rows = rows;
+        this.rows = new OutcomeRows(rows);
+        this.unrepeated = new UnrepeatedEffects(rows);
+        this.roots = new WorkRoots(this.rows);
     }
 
     /** Whether a row holds an outcome that is not used up. */
     public static boolean isUnused(Row row) {
-        byte[] prefix = key(BY_IDENTITY);
-        return row.key().length > prefix.length && Arrays.equals(row.key(), 0, prefix.length, prefix, 0, prefix.length);
+        return OutcomeRows.hasKind(row.key(), BY_IDENTITY);
     }
 
     /** Whether a list is stored. Reads a row only once. */
@@ -143,16 +168,21 @@ public final class ListedOutcomes {
 
     private Summary summary() {
         if (summary == null) {
-            Row row = areRows.getAsBoolean() ? rows.get(key(SUMMARY)) : null;
+            byte[] row = areRows.getAsBoolean() ? rows.get(key(SUMMARY)) : null;
             Summary read = new Summary();
-            if (row != null && !row.isDeleted()) {
-                RowInput in = new RowInput(row.value());
+            if (row != null) {
+                RowInput in = new RowInput(row);
                 read.active = in.number() != 0;
                 read.startMillis = in.number();
                 read.endMillis = in.number();
                 read.spanMillis = in.number();
                 read.highestIndex = in.number();
                 read.expiredIndex = in.number();
+                read.uncoveredIndex = in.number();
+                read.uncoveredMillis = in.number();
+                read.standingIndex = in.number();
+                read.unrepeated = in.number();
+                read.shownUntilMillis = in.number();
                 read.standing = VERDICTS.get((int) in.number());
             }
             summary = read;
@@ -162,7 +192,7 @@ public final class ListedOutcomes {
 
     private void saveSummary() {
         Summary now = summary();
-        put(
+        rows.put(
                 key(SUMMARY),
                 new RowOutput()
                         .number(now.active ? 1 : 0)
@@ -171,13 +201,18 @@ public final class ListedOutcomes {
                         .number(now.spanMillis)
                         .number(now.highestIndex)
                         .number(now.expiredIndex)
+                        .number(now.uncoveredIndex)
+                        .number(now.uncoveredMillis)
+                        .number(now.standingIndex)
+                        .number(now.unrepeated)
+                        .number(now.shownUntilMillis)
                         .number(VERDICTS.indexOf(now.standing))
                         .finish());
     }
 
     /** Whether an outcome has never been stored. */
     public boolean isNew(ListedOutcome outcome) {
-        return outcome.index() > summary().expiredIndex && !has(key(STORED, outcome.id()));
+        return outcome.index() > summary().expiredIndex && rows.get(key(STORED, outcome.id())) == null;
     }
 
     /** Stores the outcomes that are new. */
@@ -187,110 +222,180 @@ public final class ListedOutcomes {
         for (ListedOutcome each : outcomes) {
             if (isNew(each)) {
                 added = true;
-                byte[] own = keyOf(BY_IDENTITY, each.identity(), each);
-                put(key(STORED, each.id()), ManagedRows.PRESENT);
-                put(own, each.bytes());
-                if (!each.similarity().equals(each.identity())) {
-                    put(keyOf(BY_SIMILARITY, each.similarity(), each), own);
+                rows.put(key(STORED, each.id()), keyOf(BY_IDENTITY, each.identity(), each));
+                if (each.isUncovered()) {
+                    now.uncoveredIndex = Math.min(now.uncoveredIndex, each.index());
+                    now.uncoveredMillis = Math.max(now.uncoveredMillis, each.afterMillis());
+                } else {
+                    add(each);
                 }
                 now.spanMillis = Math.max(now.spanMillis, each.afterMillis());
                 now.highestIndex = Math.max(now.highestIndex, each.index());
             }
         }
         if (added) {
-            now.active = true;
-            now.standing = Verdict.ASK;
-            now.startMillis = nowMillis;
-            now.extendFrom(nowMillis);
-            saveSummary();
+            begin(nowMillis);
+        }
+    }
+
+    /** Lets the list apply from now on, even if it is empty. Its rows expire from then. */
+    public void begin(long nowMillis) {
+        Summary now = summary();
+        now.active = true;
+        now.standing = Verdict.ASK;
+        now.startMillis = nowMillis;
+        now.extendFrom(nowMillis);
+        saveSummary();
+    }
+
+    /** Whether an effect that is emitted at this time is compared with the list. */
+    public boolean appliesAt(long millis) {
+        return summary().active && millis <= summary().endMillis;
+    }
+
+    private void add(ListedOutcome outcome) {
+        byte[] own = keyOf(BY_IDENTITY, outcome.identity(), outcome);
+        if (!outcome.replaces().equals(outcome.id())) {
+            ListedOutcome replaced = at(rows.get(key(STORED, outcome.replaces())));
+            if (replaced != null) {
+                delete(replaced);
+            }
+            rows.put(key(STORED, outcome.replaces()), ManagedRows.PRESENT);
+        }
+        rows.put(own, outcome.bytes());
+        if (!outcome.similarity().equals(outcome.identity())) {
+            rows.put(keyOf(BY_SIMILARITY, outcome.similarity(), outcome), own);
+            rows.put(keyOf(BY_EMITTER, outcome.emitter(), outcome), own);
         }
     }
 
     /** Returns null for an effect that repeats nothing. Effects of one key must be asked for in their order. */
     public @Nullable Match match(Effect effect) {
-        Summary now = summary();
-        if (!now.active || effect.elapsedMillis() > now.endMillis || has(key(NEW, effect.index()))) {
+        return isCompared(effect) ? match(effect, owners.apply(effect)) : null;
+    }
+
+    /** The same for a caller that knows the cell of the effect's entity. */
+    public @Nullable Match match(Effect effect, byte[] owner) {
+        if (!isCompared(effect)) {
             return null;
         }
-        ListedOutcome equal = first(BY_IDENTITY, ListedOutcome.ofPending(effect), effect.index());
-        if (equal == null) {
-            equal = first(BY_IDENTITY, ListedOutcome.identityOf(effect.key(), effect.value()), effect.index());
+        UUID emitter = ListedOutcome.emitterOf(owner, effect.value());
+        List<Map.Entry<byte[], Likeness>> lookups = List.of(
+                Map.entry(key(BY_IDENTITY, ListedOutcome.ofPending(effect)), Likeness.EQUAL),
+                Map.entry(key(BY_IDENTITY, ListedOutcome.identityOf(effect.key(), effect.value())), Likeness.EQUAL),
+                Map.entry(
+                        key(BY_SIMILARITY, ListedOutcome.similarityOf(effect.key(), effect.value())),
+                        Likeness.OTHER_VALUE),
+                Map.entry(key(BY_EMITTER, emitter), Likeness.OTHER_KEY));
+        for (Map.Entry<byte[], Likeness> lookup : lookups) {
+            ListedOutcome outcome = first(lookup.getKey(), effect);
+            if (outcome != null) {
+                return matchOf(effect, outcome, lookup.getValue());
+            }
         }
-        ListedOutcome outcome = equal != null
-                ? equal
-                : first(BY_SIMILARITY, ListedOutcome.similarityOf(effect.key(), effect.value()), effect.index());
-        if (outcome == null && !has(key(DOUBTED, effect.index()))) {
-            return null;
+        ListedOutcome other = first(key(BY_EMITTER, emitter.getMostSignificantBits()), effect);
+        if (other != null && isWithin(effect, other.afterMillis())) {
+            return matchOf(effect, null, Likeness.OTHER_TYPE);
         }
-        return new Match(verdictOn(effect, outcome, equal != null), outcome, equal != null);
+        return effect.index() >= summary().uncoveredIndex && isWithin(effect, summary().uncoveredMillis)
+                ? matchOf(effect, null, Likeness.UNCOVERED)
+                : null;
+    }
+
+    private boolean isCompared(Effect effect) {
+        return appliesAt(effect.elapsedMillis()) && roots.of(effect) != Root.CALLER;
+    }
+
+    private boolean isWithin(Effect effect, long afterMillis) {
+        return effect.elapsedMillis() - summary().startMillis <= afterMillis + afterMillis / 10 + LATE_MILLIS;
+    }
+
+    private Match matchOf(Effect effect, @Nullable ListedOutcome outcome, Likeness likeness) {
+        return new Match(verdictOn(effect, outcome, likeness == Likeness.EQUAL), outcome, likeness);
     }
 
     private Verdict verdictOn(Effect effect, @Nullable ListedOutcome outcome, boolean equal) {
         Summary now = summary();
-        Row decided = rows.get(key(DECIDED, effect.id()));
-        if (!decided.isDeleted()) {
-            return VERDICTS.get(decided.value()[0]);
+        byte[] decided = rows.get(key(DECIDED, effect.id()));
+        if (decided != null) {
+            return VERDICTS.get(decided[0]);
         }
-        boolean expected = outcome != null
-                && outcome.certainty() != Certainty.UNKNOWN
-                && effect.elapsedMillis() - now.startMillis
-                        <= outcome.afterMillis() + outcome.afterMillis() / 10 + LATE_MILLIS;
+        boolean expected =
+                outcome != null && outcome.certainty() != Certainty.UNKNOWN && isWithin(effect, outcome.afterMillis());
         if (outcome != null && expected && equal && outcome.certainty() == Certainty.REPEATS) {
             return Verdict.COMPLETE;
         }
-        return expected || now.standing == Verdict.DELIVER ? now.standing : Verdict.ASK;
+        // Another shard may have sent it for a caller, so the operator must have been able to see it.
+        boolean repeats = expected && (equal || effect.index() <= now.standingIndex || roots.of(effect) == Root.BACKUP);
+        return repeats || now.standing == Verdict.DELIVER ? now.standing : Verdict.ASK;
     }
 
-    private @Nullable ListedOutcome first(int kind, UUID hash, long emittedAt) {
-        byte[] prefix = key(kind, hash);
-        Row row = rows.scan(prefix, prefix, any -> false);
-        if (row != null && kind == BY_SIMILARITY) {
-            row = rows.get(row.value());
-        }
-        ListedOutcome outcome = row == null || row.isDeleted() ? null : ListedOutcome.of(row.value());
-        return outcome == null || outcome.index() > emittedAt ? null : outcome;
+    private @Nullable ListedOutcome first(byte[] prefix, Effect effect) {
+        byte[] value = rows.first(prefix);
+        ListedOutcome outcome =
+                value != null && OutcomeRows.hasKind(prefix, BY_IDENTITY) ? ListedOutcome.of(value) : at(value);
+        return outcome == null || outcome.index() > effect.index() ? null : outcome;
     }
 
-    /** Notes that a caller's command has emitted an effect. */
-    public void emittedByCaller(long index, String key, Encoded value) {
-        if (first(BY_IDENTITY, ListedOutcome.identityOf(key, value), index) != null
-                || first(BY_SIMILARITY, ListedOutcome.similarityOf(key, value), index) != null) {
-            put(key(NEW, index), ManagedRows.PRESENT);
-        }
-    }
-
-    /** Notes that a timer has emitted an effect. */
-    public void emittedByTimer(long index, String timerKey, long dueMillis) {
-        ListedOutcome unknown = first(BY_IDENTITY, ListedOutcome.ofTimer(timerKey), index);
-        if (unknown != null && dueMillis - summary().startMillis <= unknown.afterMillis()) {
-            put(key(DOUBTED, index), ManagedRows.PRESENT);
-        }
+    private @Nullable ListedOutcome at(byte @Nullable [] key) {
+        byte[] value = key != null && OutcomeRows.hasKind(key, BY_IDENTITY) ? rows.get(key) : null;
+        return value == null ? null : ListedOutcome.of(value);
     }
 
     /** Uses up the outcome of an effect that leaves the backlog. */
     public void removed(Effect effect) {
         Match match = match(effect);
-        ListedOutcome outcome = match == null ? null : match.outcome();
-        if (match == null || outcome == null) {
-            return;
+        if (match != null && match.outcome() != null && match.usesUp()) {
+            delete(match.outcome());
         }
-        delete(keyOf(BY_SIMILARITY, outcome.similarity(), outcome));
-        // If a different value was delivered, the repetition may yet come.
-        if (match.equal() || match.verdict() != Verdict.DELIVER) {
-            delete(keyOf(BY_IDENTITY, outcome.identity(), outcome));
+        if (isActive()) {
+            roots.removed(effect);
         }
     }
 
-    /** Records an operator's decision about one effect, or with null about all doubtful ones, now and later. */
-    public void decide(@Nullable Effect effect, Verdict verdict, long nowMillis) {
-        if (effect == null) {
-            summary().standing = verdict;
-        } else {
-            put(key(DECIDED, effect.id()), new byte[] {(byte) VERDICTS.indexOf(verdict)});
-        }
-        // What follows from the effect has waited too.
+    private void delete(ListedOutcome outcome) {
+        rows.delete(keyOf(BY_IDENTITY, outcome.identity(), outcome));
+        rows.delete(keyOf(BY_SIMILARITY, outcome.similarity(), outcome));
+        rows.delete(keyOf(BY_EMITTER, outcome.emitter(), outcome));
+    }
+
+    /** Records an operator's decision about one effect. */
+    public void decide(Effect effect, Verdict verdict, long nowMillis) {
+        rows.put(key(DECIDED, effect.id()), new byte[] {(byte) VERDICTS.indexOf(verdict)});
+        decided(nowMillis);
+    }
+
+    /** The same about all doubtful effects, now and later. */
+    public void decideAll(Verdict verdict, long index, long nowMillis) {
+        summary().standing = verdict;
+        summary().standingIndex = index;
+        decided(nowMillis);
+    }
+
+    /** What follows from the effect has waited too. */
+    private void decided(long nowMillis) {
         summary().extendFrom(nowMillis);
         saveSummary();
+    }
+
+    /** The number of undone effects that the group has not repeated until their list has expired. */
+    public long unrepeatedCount() {
+        return summary().unrepeated;
+    }
+
+    /** Appends those to a page of the backlog that has room for more. */
+    public RowPage<Effect> withUnrepeated(RowPage<Effect> page, long afterSequence, int limit) {
+        return unrepeatedCount() == 0 ? page : unrepeated.append(page, afterSequence, limit, unrepeatedCount());
+    }
+
+    /** Forgets one of those, and returns whether there was one with this id. */
+    public boolean dismiss(String id) {
+        if (unrepeatedCount() == 0 || !unrepeated.remove(id)) {
+            return false;
+        }
+        summary().unrepeated--;
+        saveSummary();
+        return true;
     }
 
     /**
@@ -301,9 +406,11 @@ public final class ListedOutcomes {
     public void advance(long index, long nowMillis, boolean held, EffectBacklog effects) {
         Summary now = summary();
         if (!now.active) {
-            return;
-        }
-        if (nowMillis <= now.endMillis) {
+            if (now.unrepeated > 0 && nowMillis > now.shownUntilMillis && index % SWEEP_EVERY_ENTRIES == 0) {
+                now.unrepeated -= unrepeated.removeSome();
+                saveSummary();
+            }
+        } else if (nowMillis <= now.endMillis) {
             if (held && nowMillis - now.startMillis >= RESTART_EVERY_MILLIS) {
                 now.startMillis = nowMillis;
                 now.extendFrom(nowMillis);
@@ -312,38 +419,23 @@ public final class ListedOutcomes {
         } else if (index % SWEEP_EVERY_ENTRIES == 0) {
             Effect oldest = effects.oldest();
             if (oldest == null || oldest.elapsedMillis() > now.endMillis) {
-                sweep(now);
+                sweep(now, nowMillis);
             }
         }
     }
 
-    private void sweep(Summary now) {
-        List<Row> expired = new ArrayList<>();
-        Row last = rows.scan(PREFIX, swept, row -> expired.add(row) && expired.size() < SWEEP_ROWS);
-        expired.forEach(rows::delete);
+    private void sweep(Summary now, long nowMillis) {
         now.expiredIndex = now.highestIndex;
-        if (last == null) {
+        now.shownUntilMillis = nowMillis + SHOWN_MILLIS;
+        boolean ended = rows.sweep(
+                row -> now.unrepeated += isUnused(row) && unrepeated.add(ListedOutcome.of(row.value())) ? 1 : 0);
+        if (ended) {
             now.active = false;
             now.spanMillis = 0;
+            now.uncoveredIndex = Long.MAX_VALUE;
+            now.uncoveredMillis = 0;
         }
         saveSummary();
-        swept = last == null ? key(SUMMARY) : last.key();
-    }
-
-    private boolean has(byte[] key) {
-        return !rows.get(key).isDeleted();
-    }
-
-    private void put(byte[] key, byte[] value) {
-        swept = key(SUMMARY);
-        rows.replace(rows.get(key), value);
-    }
-
-    private void delete(byte[] key) {
-        Row row = rows.get(key);
-        if (!row.isDeleted()) {
-            rows.delete(row);
-        }
     }
 
     private static byte[] keyOf(int kind, UUID hash, ListedOutcome outcome) {
@@ -354,18 +446,5 @@ public final class ListedOutcomes {
                 outcome.index(),
                 outcome.id().getMostSignificantBits(),
                 outcome.id().getLeastSignificantBits());
-    }
-
-    private static byte[] key(int kind, UUID id) {
-        return key(kind, id.getMostSignificantBits(), id.getLeastSignificantBits());
-    }
-
-    private static byte[] key(int kind, long... numbers) {
-        ByteBuffer key = ByteBuffer.allocate(PREFIX.length + 1 + Long.BYTES * numbers.length);
-        key.put(PREFIX).put((byte) kind);
-        for (long number : numbers) {
-            key.putLong(number);
-        }
-        return key.array();
     }
 }

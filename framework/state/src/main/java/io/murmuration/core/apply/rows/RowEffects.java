@@ -231,6 +231,18 @@ public final class RowEffects extends EffectBacklog {
                 rowOf(Objects.requireNonNull(queue(name)).first()).value());
     }
 
+    /** The same for any pending effect. It searches the backlog unless the effect is the first of its key. */
+    public byte[] ownerOf(Effect effect) {
+        Row first = rowOf(sequenceOfFirst(ManagedState.nameOf(effect.key())));
+        boolean isFirst = RowFormat.effect(first.value()).id().equals(effect.id());
+        return RowFormat.owner((isFirst ? first : Objects.requireNonNull(search(effect.id()))).value());
+    }
+
+    /** The same for the effect with a sequence number. */
+    public byte[] ownerAt(long number) {
+        return RowFormat.owner(rowOf(number).value());
+    }
+
     @Override
     public @Nullable Effect oldest() {
         if (count() == 0) {

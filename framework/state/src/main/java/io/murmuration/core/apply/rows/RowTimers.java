@@ -258,9 +258,10 @@ public final class RowTimers implements Timers {
         return new RowPage<>(count(), items, items.size() < keys.size());
     }
 
-    /** Whether a version of the table has a timer with this key. */
-    public static boolean isPending(RowTable table, String key) {
-        return table.valueOf(RowKind.TIMER_BY_ID.named(Timer.idOf(key))).length > 0;
+    /** The timer with a key in an earlier version of the rows, or null. */
+    public static @Nullable Timer in(RowTable table, String key) {
+        byte[] row = table.valueOf(RowKind.TIMER_BY_ID.named(Timer.idOf(key)));
+        return row.length == 0 ? null : RowFormat.timer(new Row(row, table.valueOf(row)));
     }
 
     /**
