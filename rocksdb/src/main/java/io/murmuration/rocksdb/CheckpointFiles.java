@@ -40,13 +40,7 @@ final class CheckpointFiles {
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
             checkpoint.createCheckpoint(directory.toString());
         } catch (RocksDBException e) {
-            // RocksDB copies after EXDEV and ENOTSUP, but FAT and many FUSE file systems refuse a link with EPERM.
-            Status status = e.getStatus();
-            if (status == null
-                    || status.getCode() != Status.Code.IOError
-                    || status.getSubCode() == Status.SubCode.NoSpace
-                    || Files.exists(directory)
-                    || !RocksLibrary.canPauseDeletions()) {
+            if (!mayBeRefusedLink(e) || Files.exists(directory) || !RocksLibrary.canPauseDeletions()) {
                 throw e;
             }
             db.disableFileDeletions();
@@ -56,6 +50,14 @@ final class CheckpointFiles {
                 db.enableFileDeletions();
             }
         }
+    }
+
+    /** RocksDB copies after EXDEV and ENOTSUP, but FAT and many FUSE file systems refuse a link with EPERM. */
+    static boolean mayBeRefusedLink(RocksDBException failure) {
+        Status status = failure.getStatus();
+        return status != null
+                && status.getCode() == Status.Code.IOError
+                && status.getSubCode() != Status.SubCode.NoSpace;
     }
 
     private static void assemble(Path database, RocksDB.LiveFiles live, Path directory) throws IOException {

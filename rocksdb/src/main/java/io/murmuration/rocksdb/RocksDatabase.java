@@ -16,6 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -52,6 +53,7 @@ final class RocksDatabase implements TableEngine.Database {
     private final WriteBuffers buffers;
     private final ManualCompaction compaction;
     private final Sweeper sweeper;
+    private final Ingestion ingestion;
     private final RecoveryVeto veto;
     private final boolean compacts;
     private final Consumer<Boolean> intact;
@@ -71,6 +73,7 @@ final class RocksDatabase implements TableEngine.Database {
     /** {@code intact} receives true after a checkpoint, and false when corruption has prevented a write. */
     RocksDatabase(
             RocksDB db,
+            Options format,
             OpenFiles files,
             WriteBuffers buffers,
             long slowStepNanos,
@@ -87,6 +90,7 @@ final class RocksDatabase implements TableEngine.Database {
         this.slowStepNanos = slowStepNanos;
         this.db = db;
         this.compaction = new ManualCompaction(db, volume);
+        this.ingestion = new Ingestion(db, format, volume);
         this.sweeper = new Sweeper(db, compaction, volume, compactions == Compactions.AUTOMATIC);
     }
 
@@ -194,6 +198,24 @@ final class RocksDatabase implements TableEngine.Database {
             write(rows, true);
         } catch (RocksDBException e) {
             throw writeFailure(e);
+        }
+    }
+
+    @Override
+    public void ingest(Row row) {
+        try {
+            ingestion.add(row);
+        } catch (RocksDBException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public void endIngestion() {
+        try {
+            ingestion.endFile();
+        } catch (RocksDBException e) {
+            throw failure(e);
         }
     }
 
@@ -409,6 +431,7 @@ final class RocksDatabase implements TableEngine.Database {
     @Override
     public void close() {
         files.remove(db);
+        ingestion.close();
         db.close();
         veto.close();
         unlogged.close();

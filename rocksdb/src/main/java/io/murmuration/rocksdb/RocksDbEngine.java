@@ -118,7 +118,7 @@ public final class RocksDbEngine implements TableEngine {
                         // A miss then reads one block of a file's index or filter, instead of all of it.
                         .setIndexType(IndexType.kTwoLevelIndexSearch)
                         .setPartitionFilters(true)
-                        // The files of an import would stay pinned after they have moved to lower levels.
+                        // The files of ascending keys would stay pinned after they have moved to lower levels.
                         .setPinL0FilterAndIndexBlocksInCache(false)
                         .setCacheIndexAndFilterBlocks(true)
                         .setCacheIndexAndFilterBlocksWithHighPriority(true))
@@ -176,6 +176,7 @@ public final class RocksDbEngine implements TableEngine {
                     ? open(opening, directory, bytes)
                     : new RocksDatabase(
                             RocksDB.openReadOnly(opening, directory.toString()),
+                            opening,
                             files,
                             writeBuffers,
                             slowStepNanos,
@@ -199,13 +200,13 @@ public final class RocksDbEngine implements TableEngine {
                 .setListeners(List.of(veto))
                 .setMaxOpenFiles(files.nextShare())
                 .setMemtablePrefixBloomSizeRatio(writeBuffers.filterRatio(files.databases() + 1))
-                .setTargetFileSizeBase(volume.stepBytes() / 4)
+                .setTargetFileSizeBase(volume.fileBytes())
                 .setMaxCompactionBytes(volume.stepBytes())
                 .setDisableAutoCompactions(compactions != Compactions.AUTOMATIC)) {
             RocksDB database = RocksDB.open(own, directory.toString());
             files.add(database, own.maxOpenFiles());
             return new RocksDatabase(
-                    database, files, writeBuffers, slowStepNanos, volume, compactions, veto, intact -> {
+                    database, common, files, writeBuffers, slowStepNanos, volume, compactions, veto, intact -> {
                         if (!intact) {
                             corrupt.add(group);
                         } else if (fresh) {

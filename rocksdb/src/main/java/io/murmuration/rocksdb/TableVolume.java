@@ -30,6 +30,11 @@ final class TableVolume {
         return Math.min(Sweeper.STEP_BYTES, marginBytes());
     }
 
+    /** The size of a new file, so that a step can merge several. */
+    long fileBytes() {
+        return stepBytes() / 4;
+    }
+
     /** Whether this much can be written, while the journal and other tables write too. */
     boolean fits(long bytes) {
         return totalBytes == 0 || directory.getUsableSpace() > bytes + Math.min(bytes, stepBytes()) / 2;

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class WriteBuffersTest {
     private static final int MIB = 1 << 20;
@@ -109,17 +111,23 @@ final class WriteBuffersTest {
         }
     }
 
-    /** An import writes sorted rows, whose files RocksDB moves to lower levels without opening them again. */
-    @Test
-    void theIndicesOfAnImportedTableLeaveRoomForSpills(@TempDir Path other) {
+    /** RocksDB moves the files of sorted rows to lower levels without opening them again. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theIndicesOfAnImportedTableLeaveRoomForSpills(boolean ingests, @TempDir Path other) {
         try (RocksDbEngine small = new RocksDbEngine(8 * MIB, new OpenFiles(512), 0);
                 TableDirectory directory = new TableDirectory(other, () -> small, null)) {
             TableFiles.Table imported = directory.create();
             // Each row fills a block, and its whole key enters the index.
             for (int row = 0; row < 15_000; row++) {
                 byte[] key = ByteBuffer.allocate(400).putInt(396, row).array();
-                imported.write(List.of(new Row(key, new byte[4_000])));
+                if (ingests) {
+                    imported.ingest(new Row(key, new byte[4_000]));
+                } else {
+                    imported.write(List.of(new Row(key, new byte[4_000])));
+                }
             }
+            imported.endIngestion();
             imported.checkpoint();
 
             await().atMost(Duration.ofSeconds(30)).until(() -> imported.tryWrite(row(1)));

@@ -110,10 +110,7 @@ final class EntityMutants {
                         .caughtBy("REJECTION_STANDS", "CORE")
                         .from(19),
                 Mutant.of("last rows of a snapshot not imported", SOURCE, "a table that moves to disk loses entities")
-                        .patch(
-                                WORKING,
-                                "diskBytes = writeBatch().diskBytes();",
-                                "batch.clear(); diskBytes = writeBatch().diskBytes();")
+                        .patch(SNAPSHOTS, "disk::importRow); disk.endImport();", "disk::importRow);")
                         .withEntities("CRASH")
                         .caughtBy("MANAGED_STATE", "SAME_STATE", "LOGGED_RESULT", "TRUE_READ")
                         .from(6));
@@ -121,14 +118,10 @@ final class EntityMutants {
 
     static List<Mutant> transfers() {
         return List.of(
-                Mutant.of("download drops its last batch", SOURCE, "a follower lacks entities")
-                        .patch(WORKING, "void endImport() {", "void dropBatch() { batch.clear(); } void endImport() {")
-                        .patch(
-                                "actor/table/TableImport.java",
-                                "return snapshots.finishImport(envelope, table);",
-                                "table.dropBatch(); return snapshots.finishImport(envelope, table);")
+                Mutant.of("ingestion drops its last file", SOURCE, "a follower lacks entities")
+                        .patch(WORKING, "filled.endIngestion();", "")
                         .withEntities("CUT")
-                        .caughtBy("SAME_STATE", "LOGGED_RESULT", "TRUE_READ")
+                        .caughtBy("TABLE_INTACT", "SAME_STATE", "LOGGED_RESULT", "TRUE_READ")
                         .from(7),
                 Mutant.of("earlier chunk served again", SOURCE, "no download completes")
                         .patch(
@@ -141,12 +134,23 @@ final class EntityMutants {
                 Mutant.of("successor folded before its last rows", SOURCE, "a member of a recovered group diverges")
                         .patch(SNAPSHOTS, "must find every row. disk.endImport();", "must find every row.")
                         .withEntities("LOST_MAJORITY")
-                        .caughtBy("INCIDENT_FOUND", "SAME_STATE", "LOGGED_RESULT", "SUCCESSION"),
+                        .caughtBy("TABLE_INTACT", "SAME_STATE", "LOGGED_RESULT", "SUCCESSION"),
                 Mutant.of("successor's index in its checkpoint", SOURCE, "a member of a recovered group cannot restart")
                         .patch(SNAPSHOTS, "-> checkpoint[0]", "-> disk.checkpoint(image.last().index())")
                         .withEntities("LOST_MAJORITY", "RESTORE_BACKUP")
                         .caughtBy("TABLE_INTACT")
                         .from(8));
+    }
+
+    static List<Mutant> ingestion() {
+        String test = "io.murmuration.testkit.sim.node.IngestionCrashTest#";
+        return List.of(
+                Mutant.of("refill deletes the checkpoint for room", SOURCE, "a crash during it loses the rows")
+                        .patch(SNAPSHOTS, "startImport() {", "startImport() { files.retain(java.util.Set.of());")
+                        .caughtByUnitTest(test + "aCrashDuringARefillKeepsTheEarlierSnapshotAndTheNextRefillSucceeds"),
+                Mutant.of("restored file deleted once open", SOURCE, "a crash during its ingestion loses the rows")
+                        .patch(SNAPSHOTS, "source.requireIndex(index);", "files.delete(envelope.source());")
+                        .caughtByUnitTest(test + "aCrashDuringTheFirstStartAfterARestoreLosesNoRow"));
     }
 
     static List<Mutant> resources() {

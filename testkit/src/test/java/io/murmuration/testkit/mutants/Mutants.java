@@ -110,6 +110,7 @@ final class Mutants {
         all.addAll(PurgeMutants.all());
         all.addAll(EntityMutants.recovery());
         all.addAll(EntityMutants.transfers());
+        all.addAll(EntityMutants.ingestion());
         all.addAll(EntityMutants.resources());
         all.addAll(EntityMutants.memory());
         all.addAll(SpillMutants.all());

@@ -159,6 +159,22 @@ final class OpenTable implements TableFiles.Table {
     }
 
     @Override
+    public void ingest(Row row) {
+        whileOpen(() -> {
+            database.ingest(row);
+            return true;
+        });
+    }
+
+    @Override
+    public void endIngestion() {
+        whileOpen(() -> {
+            database.endIngestion();
+            return true;
+        });
+    }
+
+    @Override
     public boolean tryWrite(List<Row> rows) {
         if (!whileOpen(database::hasBufferRoom) || !writing.tryLock()) {
             return false;

@@ -35,6 +35,17 @@ public interface RowStore extends AutoCloseable {
     /** Adds, replaces and deletes rows, which are in ascending order. */
     void write(List<Row> rows);
 
+    /**
+     * Fills a new table with a row whose key is above all earlier ones. The table must not be read or written until
+     * {@link #endIngestion} has returned.
+     */
+    default void ingest(Row row) {
+        write(List.of(row));
+    }
+
+    /** Makes the ingested rows readable. Only a checkpoint makes them durable. */
+    default void endIngestion() {}
+
     /** Like {@link #write}, if that needs no wait and no scarce space. After false, any of the rows may be written. */
     boolean tryWrite(List<Row> rows);
 

@@ -38,7 +38,6 @@ public final class TableImport {
     public void add(Blocks chunk) {
         if (reader != null) {
             reader.feed(chunk);
-            table.pauseImport();
             Blocks head = headChecked ? null : reader.head();
             if (head != null) {
                 snapshots.requireReadable(head);
@@ -47,7 +46,7 @@ public final class TableImport {
         } else if (whole != null) {
             whole.add(chunk);
         } else {
-            reader = TableEnvelope.isFormatOf(chunk) ? new TableReader(table::add) : null;
+            reader = TableEnvelope.isFormatOf(chunk) ? new TableReader(table::importRow) : null;
             whole = reader == null ? new Blocks.Builder(snapshots.bytesMax()) : null;
             add(chunk);
         }

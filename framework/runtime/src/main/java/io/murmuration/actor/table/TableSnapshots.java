@@ -234,7 +234,7 @@ public final class TableSnapshots implements AutoCloseable {
             return loadIntoHeap(snapshot, envelope, index);
         }
         if (source.isEmpty() || SourceRows.isFile(source)) {
-            read(snapshot, envelope, index, disk::add);
+            read(snapshot, envelope, index, disk::importRow);
             disk.endImport();
         } else {
             disk.open(source, index);

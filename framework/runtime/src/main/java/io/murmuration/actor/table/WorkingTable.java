@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkingTable implements Backing {
     private static final int BATCH_BYTES = 1 << 20;
-    private static final int IDLE_BATCH_BYTES = 16 << 10;
 
     /** What a row takes in the engine's write buffer besides its key and value. */
     private static final int BUFFERED_ROW_BYTES = 32;
@@ -73,25 +72,16 @@ final class WorkingTable implements Backing {
         diskBytes = copy.diskBytes();
     }
 
-    /** Adds a row of a snapshot, or a change. They come in ascending order. */
-    void add(Row row) {
-        batch.add(row);
-        batchBytes += row.key().length + row.value().length;
-        if (batchBytes >= BATCH_BYTES) {
-            writeBatch();
-        }
-    }
-
-    /** Called before an import waits for its next chunk, because many groups may wait at once. */
-    void pauseImport() {
-        if (batchBytes >= IDLE_BATCH_BYTES) {
-            writeBatch();
-        }
+    /** Adds a row of a snapshot to a new table. They come in ascending order. */
+    void importRow(Row row) {
+        opened().ingest(row);
     }
 
     /** All rows of a snapshot have been added, and no checkpoint holds them. */
     void endImport() {
-        diskBytes = writeBatch().diskBytes();
+        TableFiles.Table filled = opened();
+        filled.endIngestion();
+        diskBytes = filled.diskBytes();
         imported = true;
     }
 
@@ -219,17 +209,30 @@ final class WorkingTable implements Backing {
         });
     }
 
-    private TableFiles.Table writeBatch() {
-        TableFiles.Table open = table;
-        if (open == null) {
-            open = files.create();
-            adopt(open);
+    private void add(Row change) {
+        batch.add(change);
+        batchBytes += change.key().length + change.value().length;
+        if (batchBytes >= BATCH_BYTES) {
+            writeBatch();
         }
+    }
+
+    private TableFiles.Table writeBatch() {
+        TableFiles.Table open = opened();
         if (!batch.isEmpty()) {
             open.write(batch);
         }
         batch.clear();
         batchBytes = 0;
+        return open;
+    }
+
+    private TableFiles.Table opened() {
+        TableFiles.Table open = table;
+        if (open == null) {
+            open = files.create();
+            adopt(open);
+        }
         return open;
     }
 

@@ -39,6 +39,7 @@ final class SimTableFiles implements TableFiles {
     private final List<SimTable> tables = new ArrayList<>();
     private final List<Object> readers = new ArrayList<>();
     private Runnable duringWrite = () -> {};
+    private Runnable duringIngestion = () -> {};
     private long deletedBelow;
     private boolean closed;
 
@@ -49,6 +50,11 @@ final class SimTableFiles implements TableFiles {
     /** Sets what other threads do while a batch is half written, and after a checkpoint. */
     public void duringWrite(Runnable action) {
         duringWrite = action;
+    }
+
+    /** Sets what happens before each row of an ingestion, and before and after its end. */
+    public void duringIngestion(Runnable action) {
+        duringIngestion = action;
     }
 
     private void requireOpen() {
@@ -148,6 +154,9 @@ final class SimTableFiles implements TableFiles {
         private final List<SimCursor> cursors = new ArrayList<>();
         private KeyTree<byte[]> rows;
 
+        /** The rows of an ingestion, which take space but cannot be read before its end. */
+        private KeyTree<byte[]> incoming = KeyTree.empty();
+
         /** See {@link Source#replaced}. */
         private long replaced = Long.MAX_VALUE;
 
@@ -218,6 +227,32 @@ final class SimTableFiles implements TableFiles {
         }
 
         @Override
+        public void ingest(Row row) {
+            continueIngestion();
+            if (row.isDeleted() || incoming.from(row.key()).hasNext()) {
+                throw Invariant.TABLE_INTACT.violatedBy("A table ingests a deletion, or a row out of order.");
+            }
+            incoming = incoming.with(row.key(), row.value(), 0);
+        }
+
+        @Override
+        public void endIngestion() {
+            continueIngestion();
+            rows = incoming;
+            incoming = KeyTree.empty();
+            duringIngestion.run();
+        }
+
+        private void continueIngestion() {
+            requireUsable();
+            disk.requireRoom();
+            if (shared || rows.from(new byte[0]).hasNext()) {
+                throw Invariant.TABLE_INTACT.violatedBy("A table that is not new ingests rows.");
+            }
+            duringIngestion.run();
+        }
+
+        @Override
         public boolean tryWrite(List<Row> batch) {
             if (disk.isFull()) {
                 return false;
@@ -278,7 +313,7 @@ final class SimTableFiles implements TableFiles {
 
         @Override
         public long diskBytes() {
-            return SimTableDisk.bytesOf(rows);
+            return SimTableDisk.bytesOf(rows) + SimTableDisk.bytesOf(incoming);
         }
 
         @Override

@@ -52,6 +52,7 @@ public abstract class EngineGroup implements Environment {
     private final List<SimNode> nodes = new ArrayList<>();
     private final SimRandom mailboxes;
     private final SimRandom crashes;
+    private final SimRandom ingestions;
     private final SimRandom reads;
     private final JournalProfile journal;
     private final double crashChance;
@@ -80,6 +81,7 @@ public abstract class EngineGroup implements Environment {
         this.group = group;
         this.mailboxes = engine.random("mailboxes");
         this.crashes = engine.random("crashes");
+        this.ingestions = engine.random("crashes in ingestions");
         this.reads = engine.random("journal reads");
         this.journal = JournalProfile.draw(profile, reads);
         this.crashChance = crashChance;
@@ -391,6 +393,12 @@ public abstract class EngineGroup implements Environment {
         if (!engine.isCalm() && crashes.chance(crashChance)) {
             throw new Environment.Crash();
         }
+    }
+
+    /** Ingestions are far rarer than effects. */
+    @Override
+    public boolean crashesInIngestion() {
+        return !engine.isCalm() && ingestions.chance(10 * crashChance);
     }
 
     @Override

@@ -57,6 +57,11 @@ public interface Environment {
      */
     void beforeEffect(SimNode node);
 
+    /** Whether the process dies at this step of filling a new table. */
+    default boolean crashesInIngestion() {
+        return false;
+    }
+
     /** Runs background or disk work after a delay, unless the process dies first. */
     void aside(SimNode node, String what, Runnable end);
 

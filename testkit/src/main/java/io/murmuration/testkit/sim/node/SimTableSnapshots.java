@@ -67,7 +67,7 @@ final class SimTableSnapshots extends SimSnapshots {
     private void run(String what, SerialJobs.Job job) {
         node.environment().aside(node, what, () -> {
             boolean hadRows = hasRowsOfNewest();
-            Runnable continuation = job.run();
+            Runnable continuation = crashingInIngestion(job);
             if (hadRows && !hasRowsOfNewest()) {
                 throw Invariant.SNAPSHOT_FIRST.violatedBy(
                         node.name() + " has deleted the rows of its newest snapshot.");
@@ -77,6 +77,28 @@ final class SimTableSnapshots extends SimSnapshots {
                 post(ActorKind.SNAPSHOTS, new Message.Continued(what, continuation));
             }
         });
+    }
+
+    private Runnable crashingInIngestion(SerialJobs.Job job) {
+        tables.files.duringIngestion(() -> {
+            if (node.environment().crashesInIngestion()) {
+                // A dead process cleans nothing up.
+                tables.files.close();
+                throw new Killed();
+            }
+        });
+        try {
+            return job.run();
+        } catch (Killed killed) {
+            throw new Environment.Crash();
+        } finally {
+            tables.files.duringIngestion(() -> {});
+        }
+    }
+
+    /** Carries a crash out of a download, which would take an exception for a bad snapshot. */
+    private static final class Killed extends Error {
+        private static final long serialVersionUID = 1L;
     }
 
     private boolean hasRowsOfNewest() {
