@@ -127,6 +127,33 @@ final class RestartWorkIT {
         assertThat(decodedByAStart(3, tail)).isEqualTo(NOTHING);
     }
 
+    @Test
+    void aRestartDecodesOnlyTheCommandsAfterItsSnapshot() {
+        cluster = new LocalCluster(folder, 1);
+        Group<Long> counter = Group.of(
+                GROUP,
+                StateMachine.startingFrom(0L)
+                        .on(Expire.class, (count, expire, meta) -> Applied.of(count + 1))
+                        .covering(Expire.class));
+        String tail = "-Dmurmuration.tail-bytes-max=64MiB";
+        Replica<Long> before = cluster.start(1, "heap", tail).start(counter);
+        Balances.join(before.ready());
+        for (int command = 1; command <= 100; command++) {
+            Balances.join(before.ask(new Expire("", 1_000_000), LONG));
+            if (command == 90) {
+                Balances.join(before.admin().snapshot(LONG));
+            }
+        }
+        cluster.stop(1);
+        DECODED.get(1).set(0);
+
+        Replica<Long> after = cluster.start(1, "heap", tail).start(counter);
+        Balances.join(after.ready());
+        Balances.join(after.ask(new Expire("", 0), LONG));
+
+        assertThat(DECODED.get(1)).hasValue(10);
+    }
+
     private void start(int node, String... options) {
         replicas.put(node, cluster.start(node, storage, options).start(Group.of(GROUP, machine())));
     }
