@@ -93,7 +93,7 @@ final class TrainingRun {
         if (count == 0) {
             return new ArrayList<>();
         }
-        try (ServerSocket held = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
+        try (ServerSocket held = new ServerSocket(0, 1, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))) {
             List<Integer> ports = freePorts(count - 1);
             ports.add(held.getLocalPort());
             return ports;

@@ -99,6 +99,7 @@ public final class ReleaseCommand extends HeldWorkCommand {
             output.line("Timers continue from the backup, so those can come for as long a time as was undone.");
             output.line("A doubtful one waits for you. To find it, run: murmuration effects %s", scope);
             output.line("Then deliver it with \"effects retry\", or skip its handler with \"effects complete\".");
+            output.line("When the list expires, the same command shows the effects that were not repeated.");
         }
         return count;
     }
