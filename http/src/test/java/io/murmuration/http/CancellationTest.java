@@ -67,6 +67,13 @@ final class CancellationTest {
             }
         }
 
+        // The thread that has sent a response still has to pass the cancellation on.
+        for (HttpServer server : servers) {
+            try (Wire later = new Wire(server.port())) {
+                assertThat(later.send("GET", "/missing", "").receive().summary())
+                        .startsWith("404");
+            }
+        }
         gate.close();
 
         for (Wire command : commands) {
