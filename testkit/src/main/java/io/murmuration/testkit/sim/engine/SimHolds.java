@@ -67,7 +67,8 @@ public final class SimHolds {
             boolean holds = random.nextBoolean();
             request(holds, some, random.between(timeout, 10 * timeout));
             // Some holds last long enough for the projections to be confirmed, and for other leaders.
-            engine.later(random.around(holds && random.chance(0.5) ? 10 * timeout : timeout), "", this::act);
+            long pause = random.around(holds && random.chance(0.5) ? 10 * timeout : timeout);
+            engine.later(Math.min(pause, RELEASE_TIMEOUTS / 2 * timeout), "", this::act);
             return;
         }
         if (leaders().anyMatch(tables -> !tables.hold.kinds().isEmpty())) {

@@ -30,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.helpers.NOPLogger;
 
@@ -199,10 +200,22 @@ public final class SimProjections {
                     .readFeed(shard, new FeedQuery.ReadEvents(offset, 0), admin.timeout())
                     .thenAccept(page -> {
                         if (page.presence() == FeedQuery.Presence.LOST) {
-                            table.keep(position, () -> groupsOf(shard).equals(groups));
+                            table.keep(
+                                    position,
+                                    () -> groupsOf(shard).equals(groups) && !isTakenForTrimmed(shard, offset));
                         }
                     });
         }
+    }
+
+    /** A group that was put back from copies keeps its id, so it can judge an offset only until it drops that count. */
+    private boolean isTakenForTrimmed(int shard, FeedOffset offset) {
+        return shards.get(shard).nodes().stream()
+                .flatMap(node -> Stream.ofNullable(node.machine()))
+                .flatMap(machine -> Stream.ofNullable(machine.appliedState().storedFeed()))
+                .map(feed -> feed.read(new FeedQuery.ReadEvents(FeedOffset.OLDEST, 0))
+                        .after())
+                .anyMatch(first -> first.count() > offset.count() && first.history() >>> 32 == offset.history() >>> 32);
     }
 
     private void inspect(FeedView view, int shard, ProjectionRecord projection) {

@@ -222,7 +222,10 @@ final class ServiceRecovery {
             if (rival.leads()
                     && Stream.of(leader, rival)
                             .allMatch(node -> members(node).voters().size() > 1)
-                    && members(rival).predecessors().equals(members(leader).predecessors())
+                    && members(rival)
+                            .predecessors()
+                            .groups()
+                            .equals(members(leader).predecessors().groups())
                     && leader.notices().otherGroups().stream()
                             .anyMatch(each -> each.node().equals(rival.name()))) {
                 remediedAt = engine.now();
