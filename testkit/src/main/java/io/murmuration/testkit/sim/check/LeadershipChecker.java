@@ -14,6 +14,9 @@ import io.murmuration.testkit.sim.node.StalledActors;
 import io.murmuration.testkit.sim.profile.FaultProfile;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,8 +93,11 @@ public final class LeadershipChecker {
     /** The observations of one node. */
     private static final class Observed {
         final Progress disk = new Progress();
-        /** The wait for this node's disk of the entries that were committed at one time. */
+        /** The wait of the oldest committed entry for this node's disk. */
         final Progress backlog = new Progress();
+
+        /** When each commit index was reached that this node's disk lacks. */
+        final NavigableMap<Long, Long> committedAt = new TreeMap<>();
 
         final Progress fold = new Progress();
         /** The progress of the commit index while the node is the leader. */
@@ -160,14 +166,18 @@ public final class LeadershipChecker {
             own.leadsTerm = -1;
             own.disk.at(now, false, 0);
             own.backlog.at(now, false, 0);
+            own.committedAt.clear();
             own.fold.at(now, false, 0);
             own.commit.at(now, false, 0);
             return;
         }
         long term = leads(node) ? election.view(node.nanos()).term() : -1;
         own.disk.at(now, node.disk().unsynced() > 0, node.disk().durable());
-        boolean behind = log.durable() < own.backlog.reached;
-        own.backlog.at(now, log.durable() < log.commit(), behind ? own.backlog.reached : log.commit());
+        own.committedAt.putIfAbsent(log.commit(), now);
+        own.committedAt.headMap(log.durable(), true).clear();
+        Map.Entry<Long, Long> oldest = own.committedAt.firstEntry();
+        own.backlog.at(now, oldest != null, oldest == null ? 0 : oldest.getKey());
+        own.backlog.since = oldest == null ? now : oldest.getValue();
         own.fold.at(
                 now, log.commit() > machine.applied().index(), machine.applied().index());
         own.commit.at(now, term >= 0 && term == own.leadsTerm && log.last().index() > log.commit(), log.commit());
