@@ -93,7 +93,7 @@ final class StarterIT {
                 .put("MURMURATION_DATA_DIR", project.resolve("real").toString());
         builder.environment().put("MURMURATION_TLS_KEY", "missing.pem");
         try (Child run = new Child(builder)) {
-            assertThat(run.awaitExit(0)).isEmpty();
+            assertThat(run.awaitExit(0).lines()).allMatch(line -> line.startsWith("Picked up JAVA_TOOL_OPTIONS"));
         }
         assertThat(project.resolve("real")).doesNotExist();
         assertThat(dockerfile).contains("ENTRYPOINT [\"java\", \"@/app/jvm.options\"");
