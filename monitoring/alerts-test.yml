@@ -515,7 +515,7 @@ tests:
       - alertname: MurmurationEffectsNotRepeated
         eval_time: 4m
         exp_alerts:
-          - exp_labels: {job: murmuration, severity: warning}
+          - exp_labels: {job: murmuration, kind: effects_not_repeated, severity: warning}
             exp_annotations:
               summary: "After an undo, murmuration has not repeated effects that their receivers may have."
               description: "Run murmuration effects, and reverse them if necessary."

@@ -394,7 +394,7 @@ groups:
           description: "Run murmuration timers on this node."
 
       - alert: MurmurationEffectsNotRepeated
-        expr: max by (job) (max_over_time(murmuration_replicas_with_finding{kind="effects_not_repeated"}[2m])) > 0
+        expr: max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="effects_not_repeated"}[2m])) > 0
         labels: {severity: warning}
         annotations:
           summary: "After an undo, {{ $labels.job }} has not repeated effects that their receivers may have."
