@@ -138,7 +138,7 @@ public final class CleanScans {
         }
     }
 
-    /** Something is unreadable, mismatched or unchecked. The next start must look again, whoever has written it. */
+    /** A value is unreadable, mismatched or not scanned. The next start must scan, whichever release wrote it. */
     void doubt() {
         inherited = "";
         scannedFrom = NONE;

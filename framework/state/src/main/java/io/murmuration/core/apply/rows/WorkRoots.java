@@ -8,9 +8,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the work of a restored group back to its root, through timers, results and sent commands. A row exists only
- * while its timer or effects are pending, and at most as long as the {@link ListedOutcomes}. Replicated state. Not
- * thread-safe.
+ * Follows the work of a restored group back to its root, through timers, results and sent commands. A row is deleted
+ * with its timer or effects, or at the latest with the {@link ListedOutcomes}. Replicated state. Not thread-safe.
  */
 public final class WorkRoots {
     /** A root is stored as its position in this list. */
