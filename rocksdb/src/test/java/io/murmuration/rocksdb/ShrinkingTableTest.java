@@ -105,6 +105,40 @@ final class ShrinkingTableTest {
     }
 
     @Test
+    void aTableThatShrinksMoreSlowlyThanItIsWrittenIsNotRewritten() {
+        try (TableDirectory files = new TableDirectory(folder, () -> engine, null)) {
+            TableFiles.Table table = files.create();
+            table.write(rows(0, 400, LENGTH));
+            table.holds(400L * LENGTH);
+
+            for (int round = 1; round <= 10; round++) {
+                table.write(rows(20 * round - 20, 20 * round, 0));
+                table.write(rows(390 + 10 * round, 400 + 10 * round, LENGTH));
+                table.holds((400L - 10 * round) * LENGTH);
+
+                assertThat(table.isReclaiming()).as("round %d", round).isFalse();
+            }
+        }
+    }
+
+    @Test
+    void aRestartKeepsTheOverwrittenRowsOfABusyTable() {
+        try (TableDirectory files = new TableDirectory(folder, () -> engine, null)) {
+            TableFiles.Table table = files.create();
+            table.write(rows(0, 100, LENGTH));
+            table.checkpoint();
+            table.write(rows(0, 70, LENGTH));
+            table = files.copyOf(table.checkpoint(), true);
+            table.holds(100L * LENGTH);
+            CompletableFuture<Long> kept = new CompletableFuture<>();
+
+            table.reclaim(DiskLevel.AMPLE, () -> false, kept::complete);
+
+            assertThat(kept.join()).isGreaterThan(170L * LENGTH);
+        }
+    }
+
+    @Test
     void laterWritesNeverReachTheCheckpoint() {
         try (TableDirectory files = new TableDirectory(folder, () -> engine, null)) {
             TableFiles.Table table = files.create();

@@ -29,7 +29,7 @@ final class SpaceReclaimer {
     /** The number of the latest start. The steps of earlier ones end. */
     private final AtomicLong starts = new AtomicLong();
 
-    /** The largest size of the live rows since the last sweep began. */
+    /** The largest size of the live rows since the last sweep began, less what later writes have made up for. */
     private long peakBytes;
 
     /** The size of the live rows when overwrites last began a sweep, plus all that was written since. */
@@ -60,9 +60,19 @@ final class SpaceReclaimer {
         accumulatedBytes = Math.max(accumulatedBytes, bytes);
     }
 
+    /**
+     * While space is ample, the compactions that new rows cause make up for as many deleted bytes. Otherwise a busy
+     * table would be rewritten whenever its keys expire faster than they arrive, which lowers its throughput further.
+     */
     synchronized void wrote(List<Row> rows) {
+        long liveBytes = 0;
         for (Row row : rows) {
-            accumulatedBytes += Row.size(row.key(), row.value());
+            long bytes = Row.size(row.key(), row.value());
+            accumulatedBytes += bytes;
+            liveBytes += row.isDeleted() ? 0 : bytes;
+        }
+        if (disk == DiskLevel.AMPLE) {
+            peakBytes = Math.max(rowBytes, peakBytes - liveBytes);
         }
     }
 
@@ -133,8 +143,8 @@ final class SpaceReclaimer {
     private Sweep sweep(TableEngine.Database database, boolean scarce) {
         inheritedBytes = unmeasured ? database.storedBytes() : inheritedBytes;
         unmeasured = false;
-        // Up to a fifth is the normal share of overwritten rows, for which only a shortage should rewrite the table.
-        if (takeShrinkage(disk == DiskLevel.AMPLE ? inheritedBytes / 5 * 4 : inheritedBytes)) {
+        // The files of a busy table can be almost half dead, for which only a shortage should rewrite it at a restart.
+        if (takeShrinkage(disk == DiskLevel.AMPLE ? inheritedBytes / 15 * 8 : inheritedBytes)) {
             inheritedBytes = 0;
             database.beginSweep();
         }
