@@ -18,6 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Statistics;
@@ -27,11 +29,16 @@ import org.rocksdb.TickerType;
 final class CostProbe {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
+    private static final Pattern SLEEPS =
+            Pattern.compile("(?s)^Name:\\smurmuration-(?:mur|pek).*\\nvoluntary_ctxt_switches:\\s(\\d+)");
+
     private final List<MurmurationNode> nodes;
     private final MeterRegistry meters = new SimpleMeterRegistry();
 
     /** By thread id, so that a thread still counts after it has ended. */
     private final Map<Long, Long> allocatedBytes = new HashMap<>();
+
+    private final Map<File, Long> wakeUps = new HashMap<>();
 
     CostProbe(List<MurmurationNode> nodes) {
         this.nodes = nodes;
@@ -54,16 +61,19 @@ final class CostProbe {
                 rocksDb(TickerType.NUMBER_KEYS_READ, TickerType.NUMBER_MULTIGET_KEYS_READ, TickerType.NUMBER_DB_SEEK));
         totals.put(Kind.SCANNED, rocksDb(TickerType.NUMBER_DB_NEXT, TickerType.NUMBER_DB_PREV));
         totals.put(Kind.MESSAGES, Traffic.messages());
+        totals.put(Kind.ACTOR_MESSAGES, CountingMailbox.messages());
         meters.find("murmuration.fsync.duration")
                 .timers()
                 .forEach(node -> totals.merge(Kind.FSYNCS, node.count(), Long::sum));
+        // How often the journal's thread waits within an fsync depends on the file system.
+        totals.put(Kind.WAKE_UPS, wakeUps() + totals.getOrDefault(Kind.FSYNCS, 0L));
         return totals;
     }
 
     /** Java does not list these threads. Without Linux, the result is empty. */
     private static Map<Kind, Long> nativeThreadTimes() {
         Map<Kind, Long> nanos = new EnumMap<>(Kind.class);
-        for (File thread : Objects.requireNonNullElse(new File("/proc/self/task").listFiles(), new File[0])) {
+        for (File thread : threads()) {
             try {
                 String name = Files.readString(thread.toPath().resolve("comm"));
                 boolean compiles = name.contains(" CompilerThre") || name.startsWith("Sweeper thread");
@@ -77,6 +87,26 @@ final class CostProbe {
             }
         }
         return nanos;
+    }
+
+    /** How often the threads of the dispatchers and event loops have slept. Only Linux reports it. */
+    private long wakeUps() {
+        for (File thread : threads()) {
+            try {
+                String status = Files.readString(thread.toPath().resolve("status"));
+                Matcher sleeps = SLEEPS.matcher(status);
+                if (sleeps.find()) {
+                    wakeUps.put(thread, Long.valueOf(sleeps.group(1)));
+                }
+            } catch (IOException ended) {
+                // Its last count stays.
+            }
+        }
+        return wakeUps.values().stream().reduce(0L, Long::sum);
+    }
+
+    private static File[] threads() {
+        return Objects.requireNonNullElse(new File("/proc/self/task").listFiles(), new File[0]);
     }
 
     /** Uses reflection, because releases have no metric for reads, and both sides must be counted alike. */

@@ -14,6 +14,8 @@ record Costs(long commands, long nanos, Map<Kind, Long> totals) {
         READS("reads", 1),
         SCANNED("scanned", 1),
         MESSAGES("messages", 1),
+        ACTOR_MESSAGES("to actors", 1),
+        WAKE_UPS("wake-ups", 1),
         FSYNCS("fsyncs", 1);
 
         final String title;

@@ -69,6 +69,7 @@ final class Ladder {
             Body body)
             throws Exception {
         Map<String, String> defaults = new HashMap<>(settings(windowMillis));
+        defaults.putAll(CountingMailbox.SETTINGS);
         defaults.putAll(more);
         Setup setup = options.setup(JVM, defaults);
         String[] settings =

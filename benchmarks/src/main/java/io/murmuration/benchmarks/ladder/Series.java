@@ -20,6 +20,14 @@ record Series(List<Costs> readings) {
         return readings.get(readings.size() - 1).since(readings.get(0));
     }
 
+    /** The cost of a command in the cheapest window. */
+    double least(Kind kind) {
+        return IntStream.range(1, readings.size())
+                .mapToDouble(at -> window(at).perCommand(kind))
+                .min()
+                .orElseThrow();
+    }
+
     /** Prints the first side and, if there is one, the second and their ratios. */
     static void print(PrintWriter out, String label, List<Series> sides) {
         out.println(sides.get(0).figures(label));
