@@ -57,15 +57,15 @@ build_if_stale() {
     touch "$class_path_file" "$stamp"
 }
 
-# Adds to the array "options" what makes a node start faster, if the launcher's first argument is "node".
+# Adds to the array "options" what makes a node start faster.
 use_class_archive() {
-    [[ ${1:-} == node ]] || return 0
     local file entries
     file=$home/target/$name-$("$java" -version 2>&1 | cksum | cut -d' ' -f1).options
     IFS=: read -r -a entries <<<"$(class_path)"
     if [[ ! -f $file || -n $(find "${entries[@]}" -newer "$file" -print -quit) ]]; then
         echo "$name: Preparing a class archive for faster starts ..." >&2
-        "$java" -cp "$(class_path)" io.murmuration.bootstrap.ClassArchive "$file" </dev/null || return 0
+        # Without options, the node starts as usual, and the next build leads to another attempt.
+        "$java" -cp "$(class_path)" io.murmuration.bootstrap.ClassArchive "$file" </dev/null || : >"$file"
     fi
     options+=("@$file")
 }

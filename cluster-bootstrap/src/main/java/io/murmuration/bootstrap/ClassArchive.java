@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,9 +20,10 @@ import java.util.stream.Stream;
  * java @service.options -jar service.jar
  * }</pre>
  *
- * <p>It writes an archive of the classes that a node loads, and a file with the JVM option that uses it. The archive is
- * an AOT cache from JDK 25, and a class-data archive before that. To find the classes, it runs a service of its own on
- * loopback in a temporary directory, without the application's code, {@code application.conf} or environment variables.
+ * <p>It writes an archive of the classes that a node loads, and a file with JVM options that use it and shorten the JIT
+ * compiler's warm-up. The archive is an AOT cache from JDK 25, and a class-data archive before that. To find the
+ * classes, it runs a service of its own on loopback in a temporary directory, without the application's code,
+ * {@code application.conf} or environment variables.
  *
  * <p>Run it again when a jar or the JDK changes. A JVM ignores an archive of other jars.
  *
@@ -30,6 +32,12 @@ import java.util.stream.Stream;
 public final class ClassArchive {
     private static final int AOT_CACHE_JDK = 25;
     private static final int MINUTES_MAX = 5;
+
+    /**
+     * By default, the optimizing compiler inlines the same long paths into many methods, and compiles each of those
+     * again when a node meets a new branch. That happens on all nodes whenever one of them restarts.
+     */
+    private static final String COMPILER_OPTIONS = "-XX:FreqInlineSize=100\n-XX:InlineSmallCode=500\n";
 
     private ClassArchive() {}
 
@@ -57,11 +65,13 @@ public final class ClassArchive {
         boolean aot = Runtime.version().feature() >= AOT_CACHE_JDK;
         Path archive = Path.of(options + (aot ? ".aot" : ".jsa"));
         Path work = Files.createTempDirectory(options.resolveSibling(""), ".class-archive");
+        CountDownLatch cleaned = new CountDownLatch(1);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> endTraining(cleaned)));
         try {
             train(work, aot ? "-XX:AOTCacheOutput=archive" : "-XX:ArchiveClassesAtExit=archive");
             String quoted = '"' + archive.toString().replace("\\", "\\\\").replace("\"", "\\\"") + '"';
-            Files.writeString(
-                    work.resolve("options"), (aot ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + quoted + "\n");
+            String use = (aot ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + quoted;
+            Files.writeString(work.resolve("options"), use + "\n" + COMPILER_OPTIONS);
             // Running JVMs have mapped the previous archive, so it must not be overwritten.
             Files.move(work.resolve("archive"), archive, StandardCopyOption.ATOMIC_MOVE);
             Files.move(work.resolve("options"), options, StandardCopyOption.ATOMIC_MOVE);
@@ -70,7 +80,20 @@ public final class ClassArchive {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                     Files.delete(file);
                 }
+            } finally {
+                cleaned.countDown();
             }
+        }
+    }
+
+    /** After a signal, the training run fails, and the main thread then removes its files. */
+    private static void endTraining(CountDownLatch cleaned) {
+        try {
+            do {
+                ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+            } while (!cleaned.await(1, TimeUnit.SECONDS));
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -50,7 +50,7 @@ final class ClassPathCheck {
 
     /** A shaded jar loses all but one {@code reference.conf} unless it appends them. */
     private static void requireReferenceFiles() {
-        ConfigObject reference = ConfigFactory.parseResources("reference.conf").root();
+        ConfigObject reference = reference();
         List<String> missing = KEYS.entrySet().stream()
                 .filter(library -> !defines(reference, library.getValue()))
                 .map(Map.Entry::getKey)
@@ -60,6 +60,15 @@ final class ClassPathCheck {
             throw new IllegalArgumentException("The reference.conf of " + String.join(", ", missing)
                     + " is missing from the class path. A shaded jar must append all reference.conf files into"
                     + " one; with maven-shade-plugin, add an AppendingTransformer for that resource.");
+        }
+    }
+
+    /** The library parses its defaults only once, but refuses those that refer to a missing file's settings. */
+    private static ConfigObject reference() {
+        try {
+            return ConfigFactory.defaultReference().root();
+        } catch (ConfigException.UnresolvedSubstitution incomplete) {
+            return ConfigFactory.parseResources("reference.conf").root();
         }
     }
 
