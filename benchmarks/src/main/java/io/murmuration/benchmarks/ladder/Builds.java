@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The class paths with which this build's {@link LadderProcess} runs on a build of the libraries. */
-final class Builds {
+/** The class paths with which this build's benchmarks run on a build of the libraries. */
+public final class Builds {
     static final String OWN = System.getProperty("java.class.path");
 
     private static final List<String> MODULES =
@@ -19,7 +19,7 @@ final class Builds {
     private Builds() {}
 
     /** Takes a release, a compiled checkout or a class path. This build's libraries and their defaults are left out. */
-    static String classPath(String build) throws Exception {
+    public static String classPath(String build) throws Exception {
         List<String> libraries = List.of(build.split(File.pathSeparator, -1));
         Path checkout = build.matches("\\d+\\.\\d+\\.\\d+") ? release(build) : Path.of(libraries.get(0));
         if (Files.exists(checkout.resolve("pom.xml"))) {

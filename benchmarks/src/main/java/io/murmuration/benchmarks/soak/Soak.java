@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -89,10 +88,10 @@ final class Soak implements Callable<Integer> {
                     spec.commandLine(), "Cannot write " + file + " (" + e + "). Choose another --out.", e);
         }
 
-        CounterCluster.Setup setup = options.setup(
-                List.of("-Xms256m", "-Xmx256m", "-XX:MetaspaceSize=128m", "-XX:+ExitOnOutOfMemoryError"), Map.of());
-        SoakRun.Plan plan = new SoakRun.Plan(
-                seconds, rate, timers, Duration.ofSeconds(timeout), Duration.ofSeconds(keySeconds), System.nanoTime());
+        CounterCluster.Setup setup = options.setup(SoakCluster.JVM, Map.of());
+        SoakCluster.Build build = SoakCluster.Build.own();
+        SoakRun.Plan plan =
+                new SoakRun.Plan(seconds, rate, timers, Duration.ofSeconds(timeout), Duration.ofSeconds(keySeconds));
         SoakVerdict verdict = new SoakVerdict();
         SoakReport report = new SoakReport(spec.commandLine().getOut());
         report.step(
@@ -101,10 +100,10 @@ final class Soak implements Callable<Integer> {
                 shards, Runtime.getRuntime().availableProcessors(), Runtime.version(), timeout, keySeconds);
         report.step(
                 "JVM options: %s. Settings: %s.",
-                String.join(" ", JvmOption.withDefaults(List.of(), setup.jvm())),
+                String.join(" ", JvmOption.withDefaults(build.options(), setup.jvm())),
                 setup.settings().isEmpty() ? "the defaults" : setup.settings());
         try (SoakCluster cluster =
-                new SoakCluster(setup, shards, plan.keyTime(), Duration.ofSeconds(Math.max(600, seconds / 2)))) {
+                new SoakCluster(setup, build, shards, plan.keyTime(), Duration.ofSeconds(Math.max(600, seconds / 2)))) {
             try {
                 report.step("The logs are in %s.", cluster.logInto(directory));
                 new SoakRun(plan, cluster, cluster.start(), verdict, report).run();

@@ -35,7 +35,15 @@ final class SoakCluster implements AutoCloseable {
     private static final String CLIENT = "client";
     private static final long POLL_MILLIS = 250;
 
+    static final List<String> JVM =
+            List.of("-Xms256m", "-Xmx256m", "-XX:MetaspaceSize=128m", "-XX:+ExitOnOutOfMemoryError");
+
+    /** Linux shares the processors equally among sessions, instead of among their threads. */
+    private static final List<String> OWN_SESSION =
+            Files.isExecutable(Path.of("/usr/bin/setsid")) ? List.of("/usr/bin/setsid") : List.of();
+
     private final JvmCluster jvms;
+    private final Build build;
     private final Setup setup;
     private final int shards;
     private final Duration keyTime;
@@ -48,9 +56,26 @@ final class SoakCluster implements AutoCloseable {
     private @Nullable MurmurationNode client;
     private volatile @Nullable String clientFailure;
 
-    SoakCluster(Setup setup, int shards, Duration keyTime, Duration stepTimeout) {
+    /** The libraries that the nodes run, and the JVM options that belong to them. */
+    record Build(String classPath, List<String> options) {
+        /** With the class archive that {@code benchmarks/run} has prepared, as in a deployment. */
+        static Build own() {
+            return new Build(
+                    System.getProperty("java.class.path"),
+                    Stream.ofNullable(System.getProperty("benchmarks.archive")).toList());
+        }
+
+        JvmNode begin(JvmNode node, List<String> jvm) {
+            return node.classPath(classPath)
+                    .options(JvmOption.withDefaults(options, jvm).toArray(String[]::new))
+                    .begin();
+        }
+    }
+
+    SoakCluster(Setup setup, Build build, int shards, Duration keyTime, Duration stepTimeout) {
         this.jvms = JvmCluster.createIn(setup.folder()).options();
         this.setup = setup;
+        this.build = build;
         this.shards = shards;
         this.keyTime = keyTime;
         this.stepTimeout = stepTimeout;
@@ -76,8 +101,9 @@ final class SoakCluster implements AutoCloseable {
                     "-D" + SoakNode.KEY_TIME + "=" + keyTime.toSeconds() + "s",
                     "-D" + SoakNode.SHARDS + "=" + shards);
             Path library = Files.createDirectory(jvms.folder(name + "-library"));
-            nodes.add(jvms.node(name, SoakNode.class, arguments)
-                    .launchedBy("env", "MALLOC_ARENA_MAX=2", "ROCKSDB_SHAREDLIB_DIR=" + library));
+            List<String> launcher = new ArrayList<>(OWN_SESSION);
+            launcher.addAll(List.of("env", "MALLOC_ARENA_MAX=2", "ROCKSDB_SHAREDLIB_DIR=" + library));
+            nodes.add(jvms.node(name, SoakNode.class, arguments).launchedBy(launcher.toArray(String[]::new)));
         }
         nodes.forEach(node -> begin(node, "when-empty"));
         client = MurmurationNode.start(
@@ -101,9 +127,9 @@ final class SoakCluster implements AutoCloseable {
     }
 
     private void begin(JvmNode node, String bootstrapMode) {
-        node.options(JvmOption.withDefaults(List.of("-Dmurmuration.bootstrap-mode=" + bootstrapMode), setup.jvm())
-                        .toArray(String[]::new))
-                .begin();
+        List<String> jvm = new ArrayList<>(List.of("-Dmurmuration.bootstrap-mode=" + bootstrapMode));
+        jvm.addAll(setup.jvm());
+        build.begin(node, jvm);
     }
 
     List<JvmNode> nodes() {

@@ -26,8 +26,8 @@ final class SoakRestart {
         this.report = report;
     }
 
-    /** Returns once the node is a full member of every shard. */
-    void run(String name, int shards) throws Exception {
+    /** Returns a summary once the node is a full member of every shard. */
+    String run(String name, int shards) throws Exception {
         Optional<Long> before = cluster.numberIfKnown(peer, "last");
         cluster.restart(node);
         double started = seconds();
@@ -35,7 +35,7 @@ final class SoakRestart {
         double recovered = seconds();
         cluster.awaitAnswer(node, "caught-up", shards, this::reportProgress);
         double caughtUp = seconds();
-        report.figure(String.format(
+        return String.format(
                 Locale.ROOT,
                 "%s: %.0f s, of which %.0f to start the process, %.0f to recover the replicas and %.0f to catch up."
                         + " The logs grew by %s entries. %s",
@@ -45,7 +45,7 @@ final class SoakRestart {
                 recovered - started,
                 caughtUp - recovered,
                 difference(cluster.numberIfKnown(peer, "last"), before),
-                work()));
+                work());
     }
 
     private void reportProgress() {
@@ -82,7 +82,7 @@ final class SoakRestart {
         return number.map(known -> String.format(Locale.ROOT, "%,d", known)).orElse("?");
     }
 
-    private double seconds() {
+    double seconds() {
         return (System.nanoTime() - start) / 1e9;
     }
 }

@@ -2,7 +2,6 @@ package io.murmuration.benchmarks.soak;
 
 import static io.murmuration.benchmarks.measure.Checks.check;
 
-import io.murmuration.benchmarks.measure.ClosedLoop;
 import io.murmuration.benchmarks.measure.OpenLoop;
 import io.murmuration.benchmarks.soak.SoakMachine.Account;
 import io.murmuration.benchmarks.soak.SoakMachine.Accounts;
@@ -18,18 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The steps of one {@link Soak}. All times scale with the length of the load. Not thread-safe. */
 final class SoakRun {
     private static final double LOAD_SHARE = 0.7;
-    private static final int IN_FLIGHT = 1_024;
     private static final int SAMPLES = 720;
     private static final int REPEATED_MAX = 20_000;
 
@@ -44,6 +37,7 @@ final class SoakRun {
     private final ShardedService service;
     private final SoakVerdict verdict;
     private final SoakReport report;
+    private final SoakLoad loads;
     private final SoakModel model;
     private final SoakClient client;
 
@@ -51,7 +45,7 @@ final class SoakRun {
     private volatile long loadNanos = Long.MAX_VALUE;
 
     /** {@code timers} counts the permanent accounts. A {@code rate} of 0 stands for a share of the capacity. */
-    record Plan(int seconds, int rate, int timers, Duration timeout, Duration keyTime, long seed) {}
+    record Plan(int seconds, int rate, int timers, Duration timeout, Duration keyTime) {}
 
     SoakRun(Plan plan, SoakCluster cluster, ShardedService service, SoakVerdict verdict, SoakReport report) {
         this.plan = plan;
@@ -59,16 +53,16 @@ final class SoakRun {
         this.service = service;
         this.verdict = verdict;
         this.report = report;
-        this.model = new SoakModel(plan.timers(), plan.seed(), verdict);
-        this.client = new SoakClient(
-                (key, deposit) -> service.ask(key, deposit, plan.timeout()), model, verdict, plan.timeout());
+        this.loads = new SoakLoad(cluster, service, plan.timers(), plan.timeout(), verdict);
+        this.model = loads.model;
+        this.client = loads.client;
     }
 
     void run() throws Exception {
         try {
             long limit = cluster.number(cluster.nodes().get(0), "limit");
             report.step("Creating %,d accounts, each with a timer.", plan.timers());
-            sendAll("the creation of the accounts", plan.timers(), slot -> client.sendUntilApplied(model.create(slot)));
+            loads.createAccounts();
             long rate = measureRate();
             // Otherwise a short run could refill the wiped node from the log alone.
             cluster.nodes().forEach(node -> cluster.number(node, "snapshot"));
@@ -87,23 +81,28 @@ final class SoakRun {
         }
     }
 
-    private long measureRate() {
+    /** If keys expire during the load, the capacity is measured while they do, because that lowers it. */
+    private long measureRate() throws InterruptedException {
         Duration time = Duration.ofMillis(Math.min(60_000, plan.seconds() * 100L));
         report.step("Warming up, and measuring the capacity.");
-        closedLoop(time, () -> client.send(model.next()));
-        double capacity = closedLoop(time, () -> client.send(model.next()));
-        long rate = plan.rate() > 0 ? plan.rate() : (long) Math.ceil(LOAD_SHARE * capacity);
-        check(capacity > 0, "No command succeeded while the capacity was measured.");
+        loads.capacity(time);
+        double capacity = loads.capacity(time);
+        if (plan.rate() == 0 && plan.seconds() > plan.keyTime().toSeconds()) {
+            report.step(
+                    "The capacity is %,.0f at first. Adding keys for %,d s, until they expire.",
+                    capacity, plan.keyTime().toSeconds());
+            loads.addKeys(shareOf(capacity), plan.keyTime());
+            capacity = loads.capacity(time);
+        }
+        long rate = plan.rate() > 0 ? plan.rate() : shareOf(capacity);
         report.step(
-                "The capacity is %,.0f commands per second with %,d in flight. Offering %,d.",
-                capacity, IN_FLIGHT, rate);
+                "The capacity is %,.0f commands per second with %,d in flight and %,d keys. Offering %,d.",
+                capacity, SoakLoad.IN_FLIGHT, cluster.number(cluster.nodes().get(0), "keys"), rate);
         return rate;
     }
 
-    /** Returns the successful commands per second. */
-    private double closedLoop(Duration time, Supplier<CompletionStage<?>> request) {
-        return cluster.await("a closed loop", new ClosedLoop(request).run(IN_FLIGHT, time))
-                .perSecond();
+    private static long shareOf(double capacity) {
+        return (long) Math.ceil(LOAD_SHARE * capacity);
     }
 
     private void load(long rate, SoakMonitor monitor) throws Exception {
@@ -176,7 +175,8 @@ final class SoakRun {
     }
 
     private void restart(String name, JvmNode node) throws Exception {
-        new SoakRestart(cluster, node, report).run(name, service.definition().shards());
+        report.figure(new SoakRestart(cluster, node, report)
+                .run(name, service.definition().shards()));
     }
 
     private JvmNode busiestLeader() throws InterruptedException {
@@ -210,7 +210,7 @@ final class SoakRun {
 
     private void auditKeys(long rate) throws InterruptedException {
         List<SoakClient.Acknowledged> left = client.kept();
-        sendAll("the repeats of commands", left.size(), number -> client.repeat(left.get(number)));
+        loads.sendAll("the repeats of commands", left.size(), number -> client.repeat(left.get(number)));
         check(client.repeated() > 0, "None of the commands to repeat has succeeded.");
         report.step("Repeated %,d commands with their keys.", client.repeated());
 
@@ -265,23 +265,12 @@ final class SoakRun {
         double unkeyed = 0;
         for (int turn = 0; turn < 2 * rounds; turn++) {
             if (turn % 4 == 0 || turn % 4 == 3) {
-                keyed += closedLoop(window, () -> service.ask(model.newKey(), model.annotation(), plan.timeout()));
+                keyed +=
+                        loads.closedLoop(window, () -> service.ask(model.newKey(), model.annotation(), plan.timeout()));
             } else {
-                unkeyed += closedLoop(window, () -> service.ask(model.annotation(), plan.timeout()));
+                unkeyed += loads.closedLoop(window, () -> service.ask(model.annotation(), plan.timeout()));
             }
         }
         report.keyed(keyed / rounds, unkeyed / rounds);
-    }
-
-    /** The client reports the outcomes to the model and the verdict. */
-    private void sendAll(String what, int count, IntFunction<CompletionStage<?>> request) throws InterruptedException {
-        Semaphore room = new Semaphore(IN_FLIGHT);
-        for (int number = 0; number < count; number++) {
-            if (!room.tryAcquire(1, TimeUnit.SECONDS)) {
-                cluster.until(() -> what, room::tryAcquire);
-            }
-            CompletionStage<?> unused = request.apply(number).whenComplete((reply, failure) -> room.release());
-        }
-        cluster.until(() -> what, () -> room.availablePermits() == IN_FLIGHT);
     }
 }
