@@ -68,7 +68,8 @@ final class ApplyWindow {
         if (!ready || fed >= commit || (waitingBytes > 0 && waitingBytes + tail.size(fed + 1) > windowBytes)) {
             return List.of();
         }
-        return pass(tail.slice(fed + 1, commit, Math.min(SLICE_BYTES, windowBytes - waitingBytes)));
+        List<Entry> entries = tail.slice(fed + 1, commit, Math.min(SLICE_BYTES, windowBytes - waitingBytes));
+        return pass(entries, tail.bytesAfter(fed) - tail.bytesAfter(fed + entries.size()));
     }
 
     /** The same while it {@link #needsEvicted}. One slice is read while the Machine applies another. */
@@ -79,7 +80,7 @@ final class ApplyWindow {
             return entries;
         }
         reads.consumed(JournalReads.Local.MACHINE, fed + entries.size());
-        return pass(entries);
+        return pass(entries, Entry.size(entries));
     }
 
     /** The index of the next entry for the Machine, or 0 if there is none. */
@@ -104,8 +105,7 @@ final class ApplyWindow {
                         .sum();
     }
 
-    private List<Entry> pass(List<Entry> entries) {
-        long bytes = Entry.size(entries);
+    private List<Entry> pass(List<Entry> entries, long bytes) {
         fed += entries.size();
         waiting.add(new Slice(fed, bytes));
         waitingBytes += bytes;

@@ -59,6 +59,9 @@ final class PackedEntries {
     private static final class Chunk {
         private final ByteBuffer content;
         private long first;
+        /** The size of all entries before this chunk, from an arbitrary origin. */
+        private long offset;
+
         /** The number of entries, including dropped ones. */
         private int count;
         /** The number of entries dropped from the front. */
@@ -227,12 +230,18 @@ final class PackedEntries {
 
     /** The size of the entries after any index. */
     long bytesAfter(long index) {
-        long sum = 0;
-        for (int at = chunks.size() - 1; at >= 0 && chunks.get(at).last() > index; at--) {
-            Chunk chunk = chunks.get(at);
-            sum += chunk.before(chunk.count) - chunk.before((int) Math.max(chunk.dropped, index + 1 - chunk.first));
+        if (chunks.isEmpty() || index >= next - 1) {
+            return 0;
         }
-        return sum;
+        if (index < chunks.get(0).first + chunks.get(0).dropped) {
+            return bytes;
+        }
+        Chunk chunk = chunks.get(chunkOf(index));
+        return endOffset() - chunk.offset - chunk.sizes[chunk.place(index)];
+    }
+
+    private long endOffset() {
+        return chunks.isEmpty() ? 0 : newest().offset + newest().before(newest().count);
     }
 
     /** Removes all entries from this index on. */
@@ -325,6 +334,7 @@ final class PackedEntries {
 
     private Chunk chunkFor(int needed) {
         if (chunks.isEmpty() || newest().content.remaining() < needed || newest().count == ENTRIES_MAX) {
+            long offset = endOffset();
             Chunk spare = spares.poll();
             spareBytes -= spare == null ? 0 : spare.capacity();
             if (spare != null && spare.capacity() >= needed) {
@@ -334,6 +344,7 @@ final class PackedEntries {
                 chunks.add(new Chunk(next, Math.max(Math.min(chunkBytes, chunkBytesMax), needed)));
                 chunkBytes = Math.min(2 * chunkBytes, CHUNK_BYTES);
             }
+            newest().offset = offset;
         }
         return newest();
     }

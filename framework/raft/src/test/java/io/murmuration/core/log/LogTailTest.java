@@ -229,6 +229,7 @@ class LogTailTest {
         int place = (int) (any.index() - base.index() - 1);
         assertThat(tail.entry(any.index())).isEqualTo(any);
         assertThat(tail.size(any.index())).isEqualTo(any.size());
+        assertThat(tail.bytesAfter(any.index())).isEqualTo(Entry.size(list.subList(place + 1, list.size())));
         assertThat(tail.slice(any.index(), tail.lastIndex(), 1 << 18)).isEqualTo(prefix(list, place, 1 << 18));
         long most = random.nextInt(3 << 20);
         assertThat(tail.indexBefore(any.index(), most)).isEqualTo(before(base, list, place, most));

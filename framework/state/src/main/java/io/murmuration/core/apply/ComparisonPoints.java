@@ -20,7 +20,8 @@ public final class ComparisonPoints {
     private long foldIndex;
     private long foldMillis;
     private long periodMillis;
-    private @Nullable OutcomeHash foldHash;
+    private long foldShape = OutcomeChain.MIXED;
+    private long foldChain;
 
     ComparisonPoints(AppliedState<?> state) {
         this.state = state;
@@ -46,13 +47,14 @@ public final class ComparisonPoints {
         }
         foldIndex = entry.index();
         foldMillis = millis;
-        foldHash = state.hash();
+        foldShape = state.outcomes().shape();
+        foldChain = state.chain();
         return periodMillis > 0;
     }
 
     void restored() {
         foldIndex = 0;
-        foldHash = null;
+        foldShape = OutcomeChain.MIXED;
     }
 
     /** The longest period whose first fold is the last applied entry, or 0. */
@@ -67,6 +69,6 @@ public final class ComparisonPoints {
 
     /** The outcome hash at that index, unless it is not comparable. */
     public @Nullable OutcomeHash foldHash() {
-        return foldHash;
+        return foldShape == OutcomeChain.MIXED ? null : new OutcomeHash(foldIndex, foldShape, foldChain);
     }
 }
