@@ -121,6 +121,27 @@ final class ShrinkingTableTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"AMPLE, 25", "LOW, 10"})
+    void writesToOtherRowsPostponeASweepOnlyUntilHalfIsGoneOrSpaceIsShort(DiskLevel level, int rounds) {
+        try (TableDirectory files = new TableDirectory(folder, () -> engine, null)) {
+            TableFiles.Table table = files.create();
+            table.write(rows(0, 400, LENGTH));
+            table.holds(400L * LENGTH);
+            table.checkpoint();
+            for (int round = 1; round <= rounds; round++) {
+                table.write(rows(10 * round - 10, 10 * round, 1));
+                table.holds((400L - 10 * round) * LENGTH);
+                table.write(rows(390, 400, LENGTH));
+            }
+            String checkpoint = table.checkpoint();
+
+            table.reclaim(level, () -> false, size -> {});
+
+            await().atMost(LONG).until(() -> bytes(filesOf(checkpoint)) < (405L - 10 * rounds) * LENGTH);
+        }
+    }
+
     @Test
     void aRestartKeepsTheOverwrittenRowsOfABusyTable() {
         try (TableDirectory files = new TableDirectory(folder, () -> engine, null)) {

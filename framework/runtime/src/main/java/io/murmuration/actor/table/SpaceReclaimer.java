@@ -29,8 +29,11 @@ final class SpaceReclaimer {
     /** The number of the latest start. The steps of earlier ones end. */
     private final AtomicLong starts = new AtomicLong();
 
-    /** The largest size of the live rows since the last sweep began, less what later writes have made up for. */
+    /** The largest size of the live rows since the last sweep began. */
     private long peakBytes;
+
+    /** How much of the shrinkage since then has been followed by as many written bytes. */
+    private long offsetBytes;
 
     /** The size of the live rows when overwrites last began a sweep, plus all that was written since. */
     private long accumulatedBytes;
@@ -57,13 +60,10 @@ final class SpaceReclaimer {
     synchronized void holds(long bytes) {
         rowBytes = bytes;
         peakBytes = Math.max(peakBytes, bytes);
+        offsetBytes = Math.min(peakBytes - bytes, offsetBytes);
         accumulatedBytes = Math.max(accumulatedBytes, bytes);
     }
 
-    /**
-     * While space is ample, the compactions that new rows cause make up for as many deleted bytes. Otherwise a busy
-     * table would be rewritten whenever its keys expire faster than they arrive, which lowers its throughput further.
-     */
     synchronized void wrote(List<Row> rows) {
         long liveBytes = 0;
         for (Row row : rows) {
@@ -71,13 +71,20 @@ final class SpaceReclaimer {
             accumulatedBytes += bytes;
             liveBytes += row.isDeleted() ? 0 : bytes;
         }
-        if (disk == DiskLevel.AMPLE) {
-            peakBytes = Math.max(rowBytes, peakBytes - liveBytes);
-        }
+        offsetBytes = Math.min(peakBytes - rowBytes, offsetBytes + liveBytes);
+    }
+
+    /**
+     * The size from which a shrinkage counts. A busy table must not be rewritten whenever its keys expire faster than
+     * they arrive, which lowers its throughput further. Its compactions may not reach the dead rows, so that holds only
+     * while space is ample and most of the table is left.
+     */
+    private long referenceBytes() {
+        return disk == DiskLevel.AMPLE && rowBytes > peakBytes / 2 ? peakBytes - offsetBytes : peakBytes;
     }
 
     synchronized boolean isReclaiming() {
-        return disk != DiskLevel.AMPLE || sweeping || Backing.hasShrunk(peakBytes, rowBytes, disk);
+        return disk != DiskLevel.AMPLE || sweeping || Backing.hasShrunk(referenceBytes(), rowBytes, disk);
     }
 
     /** See {@link TableFiles.Table#makeRoom}. The log's limit passes the delay on to the leader and its callers. */
@@ -167,8 +174,9 @@ final class SpaceReclaimer {
     }
 
     private synchronized boolean takeShrinkage(long earlierBytes) {
-        boolean shrunk = Backing.hasShrunk(Math.max(peakBytes, earlierBytes), rowBytes, disk);
+        boolean shrunk = Backing.hasShrunk(Math.max(referenceBytes(), earlierBytes), rowBytes, disk);
         peakBytes = shrunk ? rowBytes : peakBytes;
+        offsetBytes = shrunk ? 0 : offsetBytes;
         sweeping |= shrunk;
         return shrunk;
     }
