@@ -109,6 +109,8 @@ final class RestartWorkIT {
         assertThat(restart(1, changed)).isEqualTo(NOTHING);
         Files.writeString(cluster.dataDirectory(1).resolve("scans").resolve(GROUP), "3 torn");
         assertThat(restart(1, changed)).isEqualTo(eachOnce);
+        assertThat(restart(1, changed, "-Dshop.region=north")).isEqualTo(eachOnce);
+        assertThat(restart(1, changed, "-Dshop.region=north")).isEqualTo(NOTHING);
     }
 
     @Test

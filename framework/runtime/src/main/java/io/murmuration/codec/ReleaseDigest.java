@@ -69,6 +69,8 @@ final class ReleaseDigest {
                 System.getProperty("java.vendor"),
                 Runtime.version().toString(),
                 Locale.getDefault().toString(),
+                Locale.getDefault(Locale.Category.FORMAT).toString(),
+                Locale.getDefault(Locale.Category.DISPLAY).toString(),
                 TimeZone.getDefault().getID(),
                 Charset.defaultCharset().name());
         return get().thenCombine(ofLoaders(ClassPathDigest::resources), (code, resources) -> {

@@ -13,11 +13,16 @@ import java.net.URLStreamHandler;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class ReleaseDigestTest {
     private static final Map<String, String> SHOP = Map.of("shop/Order.class", "order", "shop/Helper.class", "one");
@@ -90,6 +95,23 @@ final class ReleaseDigestTest {
         return new ReleaseDigest(ConfigFactory.parseString(settings), new URLClassLoader(path, null), List.of())
                 .ofDecoding(List.of(declared))
                 .join();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Locale.Category.class)
+    @ResourceLock(Resources.LOCALE)
+    void eachDefaultLocaleChangesTheDigestOfDecoding(Locale.Category category) throws IOException {
+        URL shop = directory("a", SHOP);
+        String plain = decoding("", "", shop);
+        Locale before = Locale.getDefault(category);
+        Locale.setDefault(
+                category,
+                new Locale.Builder().setLocale(before).setVariant("other").build());
+        try {
+            assertThat(decoding("", "", shop)).isNotEqualTo(plain);
+        } finally {
+            Locale.setDefault(category, before);
+        }
     }
 
     @Test

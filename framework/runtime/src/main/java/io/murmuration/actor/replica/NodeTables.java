@@ -220,8 +220,10 @@ public final class NodeTables implements Extension {
     }
 
     private ScanNoteFile noteFile(String group) {
-        return new ScanNoteFile(Path.of(config.getString("murmuration.data-dir"), ScanNoteFile.DIRECTORY)
-                .resolve(directoryOf(group).getFileName()));
+        return new ScanNoteFile(
+                Path.of(config.getString("murmuration.data-dir"), ScanNoteFile.DIRECTORY)
+                        .resolve(directoryOf(group).getFileName()),
+                config);
     }
 
     private TableDirectory next(String group) {

@@ -1,24 +1,53 @@
 package io.murmuration.actor.replica;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigRenderOptions;
 import io.murmuration.actor.driver.ScanNotes;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@link ScanNotes} of a group in {@code scans/GROUP} of the data directory. They need no fsync. */
-record ScanNoteFile(Path file) implements ScanNotes {
+/**
+ * The {@link ScanNotes} of a group in {@code scans/GROUP} of the data directory. They need no fsync.
+ *
+ * <p>A note holds only under the application's settings with which it was written, because an index's function may read
+ * them. They differ between nodes, so the digest of a release cannot cover them.
+ */
+record ScanNoteFile(Path file, String settingsHash) implements ScanNotes {
     static final String DIRECTORY = "scans";
 
     private static final Logger LOG = LoggerFactory.getLogger(ScanNoteFile.class);
     private static final int BYTES_MAX = 256;
 
+    /** The settings of the framework, Pekko and the JVM, some of which differ at each start. */
+    private static final Set<String> NOT_THE_APPLICATIONS =
+            Set.of("murmuration", "pekko", "java", "jdk", "sun", "os", "user", "config", "PID");
+
+    ScanNoteFile(Path file, Config config) {
+        this(file, hashOf(config.root()));
+    }
+
+    private static String hashOf(ConfigObject all) {
+        ConfigObject own = all;
+        for (String key : NOT_THE_APPLICATIONS) {
+            own = own.withoutKey(key);
+        }
+        return UUID.nameUUIDFromBytes(own.render(ConfigRenderOptions.concise()).getBytes(UTF_8)) + "\n";
+    }
+
     @Override
     public String read() {
         try {
-            return Files.size(file) > BYTES_MAX ? "" : Files.readString(file);
+            String text = Files.size(file) > BYTES_MAX ? "" : Files.readString(file);
+            return text.startsWith(settingsHash) ? text.substring(settingsHash.length()) : "";
         } catch (IOException missingOrDamaged) {
             return "";
         }
@@ -33,7 +62,7 @@ record ScanNoteFile(Path file) implements ScanNotes {
             }
             // A late job must not create a data directory that has been removed.
             createIfMissing(file.resolveSibling(""));
-            Files.writeString(file, note);
+            Files.writeString(file, settingsHash + note);
         } catch (IOException e) {
             LOG.debug("could not note a scan in {}", file, e);
         }
