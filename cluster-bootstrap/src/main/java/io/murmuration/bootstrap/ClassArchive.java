@@ -6,7 +6,10 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -25,7 +28,8 @@ import java.util.stream.Stream;
  * classes, it runs a service of its own on loopback in a temporary directory, without the application's code,
  * {@code application.conf} or environment variables.
  *
- * <p>Run it again when a jar or the JDK changes. A JVM ignores an archive of other jars.
+ * <p>Run it again when a jar or the JDK changes. A JVM ignores an archive of other jars, but one before JDK 25 refuses
+ * the option for an AOT cache.
  *
  * @since 0.6.0
  */
@@ -38,6 +42,33 @@ public final class ClassArchive {
      * again when a node meets a new branch. That happens on all nodes whenever one of them restarts.
      */
     private static final String COMPILER_OPTIONS = "-XX:FreqInlineSize=100\n-XX:InlineSmallCode=500\n";
+
+    /** The cache must hold no machine code, because an image may run on a processor with fewer instructions. */
+    private static final List<String> AOT_RECORDING = List.of(
+            "-XX:AOTCacheOutput=archive",
+            "-XX:+IgnoreUnrecognizedVMOptions",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-AOTAdapterCaching",
+            "-XX:-AOTStubCaching");
+
+    /**
+     * Files that replace the application's, which may name its data and its log files. Each is named after the system
+     * property that selects it.
+     */
+    private static final Map<String, String> CONFIGURATIONS = Map.of(
+            "config.file.conf",
+            "",
+            "log4j2.configurationFile.xml",
+            "<Configuration/>",
+            "logback.configurationFile.xml",
+            """
+            <configuration>
+              <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+                <encoder><pattern>%d %level %logger %msg%n</pattern></encoder>
+              </appender>
+              <root level="INFO"><appender-ref ref="out"/></root>
+            </configuration>
+            """);
 
     private ClassArchive() {}
 
@@ -68,7 +99,7 @@ public final class ClassArchive {
         CountDownLatch cleaned = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> endTraining(cleaned)));
         try {
-            train(work, aot ? "-XX:AOTCacheOutput=archive" : "-XX:ArchiveClassesAtExit=archive");
+            train(work, aot ? AOT_RECORDING : List.of("-XX:ArchiveClassesAtExit=archive"));
             String quoted = '"' + archive.toString().replace("\\", "\\\\").replace("\"", "\\\"") + '"';
             String use = (aot ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + quoted;
             Files.writeString(work.resolve("options"), use + "\n" + COMPILER_OPTIONS);
@@ -97,16 +128,18 @@ public final class ClassArchive {
         }
     }
 
-    private static void train(Path work, String recording) throws IOException, InterruptedException {
+    private static void train(Path work, List<String> recording) throws IOException, InterruptedException {
         Path log = work.resolve("log");
-        ProcessBuilder builder = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        recording,
-                        "-Xmx512m",
-                        "-Dconfig.file=" + Files.createFile(work.resolve("empty.conf")),
-                        "-cp",
-                        classPath(),
-                        TrainingRun.class.getName())
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(recording);
+        command.add("-Xmx512m");
+        for (Map.Entry<String, String> each : CONFIGURATIONS.entrySet()) {
+            Path file = Files.writeString(work.resolve(each.getKey()), each.getValue());
+            command.add("-D" + each.getKey().substring(0, each.getKey().lastIndexOf('.')) + "=" + file);
+        }
+        command.addAll(List.of("-cp", classPath(), TrainingRun.class.getName()));
+        ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(work.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());

@@ -80,6 +80,15 @@ final class StarterIT {
     @Test
     @Tag("slow")
     void theImageStartsFromAClassArchiveWhoseTrainingTouchesNoRealData() throws Exception {
+        Files.writeString(
+                project.resolve("src/main/resources/logback.xml"), """
+                <configuration>
+                  <appender name="file" class="ch.qos.logback.core.FileAppender">
+                    <file>%s</file><encoder><pattern>%%msg%%n</pattern></encoder>
+                  </appender>
+                  <root level="INFO"><appender-ref ref="file"/></root>
+                </configuration>
+                """.formatted(project.resolve("service.log")));
         project.maven("package", "-DskipTests", REPOSITORY);
         String dockerfile = Files.readString(Project.STARTER.resolve("../../deploy/Dockerfile"));
         String training = dockerfile
@@ -96,6 +105,7 @@ final class StarterIT {
             assertThat(run.awaitExit(0).lines()).allMatch(line -> line.startsWith("Picked up JAVA_TOOL_OPTIONS"));
         }
         assertThat(project.resolve("real")).doesNotExist();
+        assertThat(project.resolve("service.log")).doesNotExist();
         assertThat(dockerfile).contains("ENTRYPOINT [\"java\", \"@/app/jvm.options\"");
 
         try (Child node = project.java(
