@@ -2,6 +2,7 @@ package io.murmuration.bootstrap;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,6 +104,10 @@ public final class ClassArchive {
             String quoted = '"' + archive.toString().replace("\\", "\\\\").replace("\"", "\\\"") + '"';
             String use = (aot ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + quoted;
             Files.writeString(work.resolve("options"), use + "\n" + COMPILER_OPTIONS);
+            // A JVM crashes on an archive that a power failure has truncated. The file is read-only.
+            try (FileChannel written = FileChannel.open(work.resolve("archive"))) {
+                written.force(true);
+            }
             // Running JVMs have mapped the previous archive, so it must not be overwritten.
             Files.move(work.resolve("archive"), archive, StandardCopyOption.ATOMIC_MOVE);
             Files.move(work.resolve("options"), options, StandardCopyOption.ATOMIC_MOVE);
