@@ -23,10 +23,14 @@ final class FirstAnswerNode {
             JvmNode node = jvms.node(
                     "n1",
                     FirstAnswerNode.class,
-                    "--node=n1",
-                    "--members=n1",
-                    "--addresses=n1=127.0.0.1:" + ports.get(0),
-                    "--data-dir=" + jvms.folder("n1"),
+                    "--node",
+                    "n1",
+                    "--members",
+                    "n1",
+                    "--addresses",
+                    "n1=127.0.0.1:" + ports.get(0),
+                    "--data-dir",
+                    jvms.folder("n1").toString(),
                     "-Dpekko.management.http.port=" + ports.get(1));
             return Long.parseLong(build.begin(node, jvm).awaitReady(TIMEOUT)) / 1e9;
         }
