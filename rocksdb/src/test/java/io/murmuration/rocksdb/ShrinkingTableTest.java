@@ -114,7 +114,7 @@ final class ShrinkingTableTest {
             for (int round = 1; round <= 10; round++) {
                 table.write(rows(20 * round - 20, 20 * round, 0));
                 table.write(rows(390 + 10 * round, 400 + 10 * round, LENGTH));
-                table.holds((400L - 10 * round) * LENGTH);
+                table.holds((400 - 10L * round) * LENGTH);
 
                 assertThat(table.isReclaiming()).as("round %d", round).isFalse();
             }
@@ -131,14 +131,14 @@ final class ShrinkingTableTest {
             table.checkpoint();
             for (int round = 1; round <= rounds; round++) {
                 table.write(rows(10 * round - 10, 10 * round, 1));
-                table.holds((400L - 10 * round) * LENGTH);
+                table.holds((400 - 10L * round) * LENGTH);
                 table.write(rows(390, 400, LENGTH));
             }
             String checkpoint = table.checkpoint();
 
             table.reclaim(level, () -> false, size -> {});
 
-            await().atMost(LONG).until(() -> bytes(filesOf(checkpoint)) < (405L - 10 * rounds) * LENGTH);
+            await().atMost(LONG).until(() -> bytes(filesOf(checkpoint)) < (405 - 10L * rounds) * LENGTH);
         }
     }
 
