@@ -84,7 +84,7 @@ final class RestartBenchmark implements Callable<Integer> {
         SoakReport report = new SoakReport(spec.commandLine().getOut());
         List<RollingRestart.Result> results = new ArrayList<>();
         for (Build build : builds) {
-            report.step("Starting three nodes of %s.", results.isEmpty() ? "this build" : against);
+            report.step("Starting three nodes of %s.", results.isEmpty() ? "this build" : "the other build");
             try (SoakCluster cluster = new SoakCluster(setup, build, shards, KEY_TIME, STEP_TIMEOUT)) {
                 // Both builds get the same load, so that they have as much to catch up with.
                 long rate = results.isEmpty() ? 0 : results.get(0).rate();
