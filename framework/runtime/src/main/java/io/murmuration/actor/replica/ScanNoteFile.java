@@ -47,7 +47,12 @@ record ScanNoteFile(Path file, String settingsHash) implements ScanNotes {
     public String read() {
         try {
             String text = Files.size(file) > BYTES_MAX ? "" : Files.readString(file);
-            return text.startsWith(settingsHash) ? text.substring(settingsHash.length()) : "";
+            if (text.startsWith(settingsHash)) {
+                return text.substring(settingsHash.length());
+            }
+            // Results do not name their settings, so a return to the earlier ones must not revive the note.
+            Files.delete(file);
+            return "";
         } catch (IOException missingOrDamaged) {
             return "";
         }

@@ -1,0 +1,23 @@
+package io.murmuration.actor.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ScanNoteFileTest {
+    @Test
+    void aStartWithOtherSettingsDiscardsTheNote(@TempDir Path folder) {
+        Path file = folder.resolve("scans/orders");
+        ScanNoteFile north = new ScanNoteFile(file, ConfigFactory.parseString("shop.region = north"));
+        ScanNoteFile south = new ScanNoteFile(file, ConfigFactory.parseString("shop.region = south"));
+        north.write("7 clean");
+        assertThat(north.read()).isEqualTo("7 clean");
+
+        assertThat(south.read()).isEmpty();
+
+        assertThat(north.read()).isEmpty();
+    }
+}
