@@ -92,6 +92,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <pcollections.version>5.0.0</pcollections.version>
     <pekko-persistence-jdbc.version>1.1.1</pekko-persistence-jdbc.version>
+    <duckdb.version>1.5.6.0</duckdb.version>
     <h2.version>2.5.252</h2.version>
     <kafka.version>4.1.2</kafka.version>
     <postgresql.version>42.7.14</postgresql.version>
@@ -278,6 +279,11 @@
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-persistence-jdbc_${scala.binary.version}</artifactId>
         <version>${pekko-persistence-jdbc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.duckdb</groupId>
+        <artifactId>duckdb_jdbc</artifactId>
+        <version>${duckdb.version}</version>
       </dependency>
       <dependency>
         <groupId>com.h2database</groupId>

@@ -132,6 +132,12 @@
       <artifactId>murmuration-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- murmuration sql finds it at run time, so that nodes do not carry it. -->
+    <dependency>
+      <groupId>org.duckdb</groupId>
+      <artifactId>duckdb_jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Drives Chromium in the console's test. -->
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>

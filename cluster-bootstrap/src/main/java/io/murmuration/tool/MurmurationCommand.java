@@ -20,6 +20,7 @@ import io.murmuration.tool.admin.ShardsCommand;
 import io.murmuration.tool.admin.SnapshotCommand;
 import io.murmuration.tool.admin.StatusCommand;
 import io.murmuration.tool.admin.TimersCommand;
+import io.murmuration.tool.admin.TopCommand;
 import io.murmuration.tool.admin.TransferCommand;
 import io.murmuration.tool.admin.VerifyCommand;
 import io.murmuration.tool.backup.BackupCommand;
@@ -29,6 +30,8 @@ import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.data.CheckReleaseCommand;
 import io.murmuration.tool.data.ExportCommand;
 import io.murmuration.tool.data.ImportCommand;
+import io.murmuration.tool.data.SendCommand;
+import io.murmuration.tool.data.SqlCommand;
 import io.murmuration.tool.data.UndoCommand;
 import io.murmuration.tool.journal.JournalCommand;
 import io.murmuration.tool.recovery.RecoverCommand;
@@ -89,6 +92,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
             RestoreCommand.class,
             UndoCommand.class,
             EntityCommand.class,
+            TopCommand.class,
+            SqlCommand.class,
+            SendCommand.class,
             ExportCommand.class,
             ImportCommand.class,
             PurgeCommand.class,

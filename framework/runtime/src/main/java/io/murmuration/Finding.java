@@ -249,7 +249,20 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *
          * @since 0.6.0
          */
-        EFFECTS_NOT_REPEATED;
+        EFFECTS_NOT_REPEATED,
+        /**
+         * A leader's clock was ahead, so {@link io.murmuration.machine.Meta#time} stands still.
+         *
+         * @since 0.6.0
+         */
+        CLOCK_WAS_AHEAD,
+        /**
+         * Timers with a wall-clock time wait for an operator, because the earliest is so late that the clock may be
+         * wrong. Only the leader reports this.
+         *
+         * @since 0.6.0
+         */
+        TIMERS_TOO_LATE;
 
         /**
          * Returns whether a problem of this kind concerns the replicas and their log, so that a rolling restart should
@@ -261,8 +274,8 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *     {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING}, {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE},
          *     {@link #UPGRADE_PENDING}, {@link #UPGRADE_FAILED}, {@link #UNREADABLE_VALUES}, {@link #INDEX_INVALID},
          *     {@link #INDEX_BLOCKED}, {@link #DISK_LOW}, {@link #DISK_FULL}, {@link #HELD}, {@link #UNDECLARED_DATA},
-         *     {@link #TIMERS_SET_ASIDE}, {@link #EFFECTS_NOT_REPEATED} and {@link #MEMBER_TOO_SLOW}, which accompanies
-         *     {@link #MEMBER_BEHIND}
+         *     {@link #TIMERS_SET_ASIDE}, {@link #TIMERS_TOO_LATE}, {@link #CLOCK_WAS_AHEAD},
+         *     {@link #EFFECTS_NOT_REPEATED} and {@link #MEMBER_TOO_SLOW}, which accompanies {@link #MEMBER_BEHIND}
          * @since 0.2.0
          */
         public boolean affectsReplication() {
@@ -288,6 +301,8 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
                         DISK_FULL,
                         HELD,
                         EFFECTS_NOT_REPEATED,
+                        CLOCK_WAS_AHEAD,
+                        TIMERS_TOO_LATE,
                         MEMBER_TOO_SLOW,
                         CPU_STARVED -> false;
                 default -> true;

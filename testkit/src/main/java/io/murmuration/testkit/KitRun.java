@@ -88,7 +88,10 @@ final class KitRun<S> {
                 .sorted(Comparator.comparingInt(effect -> ValueTable.number(effect.value())))
                 .map(each -> new PendingEffect(each.key(), each.id(), each.index(), values.decode(each.value())))
                 .toList();
-        List<PendingTimer> timers = managed.timers().stream().map(this::pending).toList();
+        List<PendingTimer> timers = managed.timers().stream()
+                .sorted(Comparator.comparingLong(this::dueIn))
+                .map(this::pending)
+                .toList();
         return new End<>(replica.state(), next, managed.version(), timers, effects, List.copyOf(outcomes));
     }
 
@@ -172,13 +175,15 @@ final class KitRun<S> {
     }
 
     private void fireUntil(long elapsedMillis) {
-        List<ManagedState.Timer> timers = timers(null);
+        List<ManagedState.Timer> timers = scheduled();
         int firingsLeftNow = timers.size() + ZERO_DELAY_FIRINGS_MAX;
-        for (int firings = 0; !timers.isEmpty() && timers.get(0).dueMillis() <= elapsedMillis; firings++) {
+        for (int firings = 0;
+                !timers.isEmpty() && dueIn(timers.get(0)) <= elapsedMillis - time.elapsedMillis();
+                firings++) {
             PendingTimer timer = pending(timers.get(0));
             long wait = timer.remaining().toMillis();
             if (wait > 0) {
-                time = new LogTime(time.millis() + wait, time.elapsedMillis() + wait);
+                time = after(time, wait);
                 firingsLeftNow = timers.size() + ZERO_DELAY_FIRINGS_MAX;
             }
             if (firingsLeftNow-- == 0) {
@@ -194,13 +199,30 @@ final class KitRun<S> {
                                 + " all of them at each later step, so let less time pass.",
                         FIRINGS_MAX, timer);
             }
-            fire(timer, new Payload.Tick());
+            fire(timer, timers.get(0).isOnClock() ? Payload.Resume.onClock() : new Payload.Tick());
             if (timer.command() == Maintenance.INDEX
                     && timers(null).stream().noneMatch(each -> each.key().equals(timer.key()))) {
                 resumeAfterIndexBuild();
             }
-            timers = timers(null);
+            timers = scheduled();
         }
+    }
+
+    /** The time of a group that has been in continuous use. */
+    static LogTime after(LogTime time, long millis) {
+        return new LogTime(time.millis() + millis, time.elapsedMillis() + millis, time.clockMillis() + millis);
+    }
+
+    /** The timers that only wait for their time, in firing order. */
+    private List<ManagedState.Timer> scheduled() {
+        return replica.managed().timers().stream()
+                .filter(timer -> timer.hold() == null || timer.isOnClock())
+                .sorted(Comparator.comparingLong(this::dueIn))
+                .toList();
+    }
+
+    private long dueIn(ManagedState.Timer timer) {
+        return timer.dueInMillis(time.elapsedMillis(), time.clockMillis());
     }
 
     private void resumeAfterIndexBuild() {
@@ -229,7 +251,7 @@ final class KitRun<S> {
     }
 
     private PendingTimer pending(ManagedState.Timer timer) {
-        Duration remaining = Duration.ofMillis(Math.max(0, timer.dueMillis() - time.elapsedMillis()));
+        Duration remaining = Duration.ofMillis(Math.max(0, dueIn(timer)));
         return new PendingTimer(timer.key(), remaining, (Command<?>) values.decode(timer.command()));
     }
 

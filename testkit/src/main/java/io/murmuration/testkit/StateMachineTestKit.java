@@ -204,10 +204,10 @@ public final class StateMachineTestKit<S> {
     }
 
     /**
-     * Sets the leader's clock, which the following commands see as {@link Meta#time}. A forward jump adds at most 10 s
+     * Sets the leader's clock, which the following commands see as {@link Meta#clock}. A forward jump adds at most 10 s
      * to {@link Meta#elapsed}. If the clock is set back, {@link Meta#time} does not go backwards, and
-     * {@link Meta#elapsed} advances with the clock from there. Timers that become due fire at the new time. To let more
-     * than 10 s pass for them, use {@link #passing}.
+     * {@link Meta#elapsed} advances with the clock from there. Timers that become due fire at the new time. A jump is
+     * therefore what an outage looks like. To let more than 10 s pass for timers with a delay, use {@link #passing}.
      *
      * @param sinceStart the time since {@link #START}
      * @return a kit at that time
@@ -261,7 +261,7 @@ public final class StateMachineTestKit<S> {
         if (passed.isNegative()) {
             throw new IllegalArgumentException("Log time cannot go backwards, so it cannot advance by " + passed + ".");
         }
-        LogTime then = new LogTime(time.millis() + passed.toMillis(), time.elapsedMillis() + passed.toMillis());
+        LogTime then = KitRun.after(time, passed.toMillis());
         return advanced(new KitInput.Pass(then), then);
     }
 

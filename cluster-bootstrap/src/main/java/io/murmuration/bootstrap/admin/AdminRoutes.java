@@ -6,6 +6,7 @@ import static io.murmuration.bootstrap.admin.Routing.only;
 import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeName;
 import io.murmuration.bootstrap.management.AdminAccess;
 import io.murmuration.core.apply.feed.Projections;
+import io.murmuration.core.model.text.Printable;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -154,6 +155,8 @@ public final class AdminRoutes implements ManagementRouteProvider {
             case "stores" -> get(request, new DataRoutes(node)::names);
             case "stores/*/get" -> readData(request, body -> new DataRoutes(node).get(subject, body));
             case "stores/*/list" -> readData(request, body -> new DataRoutes(node).list(subject, body));
+            case "stores/*/top" -> start(request, body -> new DataRoutes(node).top(subject, body));
+            case "stores/*/commands" -> only(HttpMethods.POST, request, () -> commands(request, subject));
             case "stores/*/purge" -> start(request, body -> new DataRoutes(node).purge(subject, body));
             case "stores/*/hold", "stores/*/release" ->
                 start(request, body -> new DataRoutes(node).hold(subject, action.equals("hold"), body));
@@ -181,6 +184,30 @@ public final class AdminRoutes implements ManagementRouteProvider {
                                 .start(action, body));
             }
         };
+    }
+
+    /** The log gets no fields, which may be personal data. */
+    private CompletionStage<HttpResponse> commands(HttpRequest request, String store) {
+        String who = request.getAttribute(CALLER).orElseThrow();
+        String caller = who.substring("by=".length(), who.lastIndexOf(" from="));
+        return RequestBody.read(request, Materializer.matFromSystem(system), OperatorCommands.BODY_BYTES_MAX)
+                .thenCompose(body -> {
+                    if (body.text("action").equals("apply")) {
+                        LOG.info(
+                                "[{}] admin request path={} type={} {}",
+                                node.name(),
+                                request.getUri().getPathString(),
+                                Printable.of(body.text("type")),
+                                who);
+                    }
+                    return new OperatorCommands(
+                                    new DataRoutes(node).whole(store),
+                                    system.settings().config(),
+                                    caller,
+                                    waitMax)
+                            .answer(body);
+                })
+                .thenApply(json -> Documents.response(200, json));
     }
 
     private static boolean asksForProbe(HttpRequest request) {

@@ -85,6 +85,19 @@ record DataRoutes(LocalNode node) {
                 () -> "Storing the outcomes.");
     }
 
+    Operations.Work top(String name, RequestBody body) {
+        return Samples.take(entitiesOf(name), body);
+    }
+
+    /** A whole group or service. */
+    GroupClient whole(String name) {
+        GroupClient store = named(name);
+        node.services().ownerOf(name).ifPresent(service -> {
+            throw ApiException.badRequest(name + " is one shard. Name its service, " + service.group() + ".");
+        });
+        return store;
+    }
+
     Operations.Work purge(String name, RequestBody body) {
         AtomicReference<String> latest = new AtomicReference<>("Starting.");
         return Operations.Work.of(
@@ -195,10 +208,15 @@ record DataRoutes(LocalNode node) {
             throw ApiException.badRequest(
                     name + " has one state instead of entities. Use murmuration export to see it.");
         }
-        node.services().ownerOf(name).ifPresent(service -> {
-            throw ApiException.badRequest(name + " is one shard. Name its service, " + service.group() + ".");
-        });
-        return (DataAccess) store;
+        return (DataAccess) whole(name);
+    }
+
+    static ObjectNode parse(byte[] json) {
+        try {
+            return EXACT.readValue(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static int limitOf(RequestBody body) {
@@ -214,12 +232,7 @@ record DataRoutes(LocalNode node) {
         EntityQuery query = new EntityQuery(body.text("kind"), key, body.text("after"), limit);
         return store.inspect(shard, query, Collections.min(List.of(READ_TIMEOUT, body.timeout())))
                 .thenApply(json -> {
-                    ObjectNode found;
-                    try {
-                        found = EXACT.readValue(json);
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
+                    ObjectNode found = parse(json);
                     if (!found.has("index")) {
                         throw ApiException.badRequest("There is no kind \"" + query.kind() + "\". The kinds are "
                                 + found.path("kinds") + ", of which the first has no name.");

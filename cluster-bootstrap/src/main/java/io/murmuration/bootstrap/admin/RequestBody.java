@@ -14,6 +14,7 @@ import io.murmuration.machine.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +49,10 @@ final class RequestBody {
      * preflight, so a web page cannot make use of an operator's client certificate.
      */
     static CompletionStage<RequestBody> read(HttpRequest request, Materializer materializer) {
+        return read(request, materializer, BYTES_MAX);
+    }
+
+    static CompletionStage<RequestBody> read(HttpRequest request, Materializer materializer, int bytesMax) {
         if (!request.entity().getContentType().mediaType().equals(MediaTypes.APPLICATION_JSON)) {
             throw new ApiException(415, "bad_request", "Send admin requests with Content-Type: application/json.");
         }
@@ -55,11 +60,11 @@ final class RequestBody {
             throw new ApiException(415, "bad_request", "Send admin requests uncompressed, without Content-Encoding.");
         }
         return request.entity()
-                .withSizeLimit(BYTES_MAX)
+                .withSizeLimit(bytesMax)
                 .toStrict(READ_MILLIS, materializer)
                 .handle((entity, failure) -> {
                     if (failure != null) {
-                        throw unreadable(ApiException.unwrap(failure));
+                        throw unreadable(ApiException.unwrap(failure), bytesMax);
                     }
                     return parse(entity.getData().utf8String());
                 });
@@ -78,9 +83,9 @@ final class RequestBody {
         return false;
     }
 
-    private static ApiException unreadable(Throwable cause) {
+    private static ApiException unreadable(Throwable cause, int bytesMax) {
         return cause instanceof EntityStreamSizeException
-                ? new ApiException(413, "bad_request", "The request body exceeds " + BYTES_MAX + " bytes.")
+                ? new ApiException(413, "bad_request", "The request body exceeds " + bytesMax + " bytes.")
                 : ApiException.badRequest("The request body could not be read: " + cause.getMessage());
     }
 
@@ -94,6 +99,10 @@ final class RequestBody {
         } catch (JsonProcessingException e) {
             throw ApiException.badRequest("The request body is not valid JSON: " + e.getOriginalMessage());
         }
+    }
+
+    static JsonNode parseValue(String json) throws JsonProcessingException {
+        return MAPPER.readValue(json, JsonNode.class);
     }
 
     /** Throws if there is a field other than these and the timeout. */
@@ -193,6 +202,28 @@ final class RequestBody {
             throw wrong(field, "an array of one or more node names");
         }
         return elements.stream().map(JsonNode::textValue).toList();
+    }
+
+    List<RequestBody> objects(String field, int countMax) {
+        List<RequestBody> objects = new ArrayList<>();
+        fields.path(field).forEach(element -> objects.add(new RequestBody(element)));
+        if (!fields.path(field).isArray()
+                || objects.size() > countMax
+                || !objects.stream().allMatch(each -> each.fields.isObject())) {
+            throw ApiException.badRequest("\"" + field + "\" must be an array of at most " + countMax + " objects.");
+        }
+        return objects;
+    }
+
+    Map<String, String> texts(String field) {
+        JsonNode value = fields.path(field);
+        Map<String, String> texts = new LinkedHashMap<>();
+        value.fieldNames()
+                .forEachRemaining(name -> texts.put(name, value.path(name).textValue()));
+        if (!value.isObject() || texts.containsValue(null)) {
+            throw ApiException.badRequest("\"" + field + "\" must be an object of strings.");
+        }
+        return texts;
     }
 
     boolean flag(String field) {

@@ -9,20 +9,21 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** A command for a whole group or sharded service, which any one of its nodes carries out. */
-abstract class StoreCommand extends RemoteCommand {
+public abstract class StoreCommand extends RemoteCommand {
     @Option(
             names = "--service",
             paramLabel = "NAME",
             description = "The sharded service. Optional if the node runs nothing else.")
     private @Nullable String service;
 
-    record Store(NodeClient node, String name) {
-        String path(String action) {
+    /** A group or service, and a node that runs it. */
+    public record Store(NodeClient node, String name) {
+        public String path(String action) {
             return "stores/" + name + "/" + action;
         }
     }
 
-    final Store store() {
+    protected final Store store() {
         return find(group().orElse(service), false);
     }
 

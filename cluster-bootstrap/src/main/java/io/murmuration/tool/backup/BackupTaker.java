@@ -4,7 +4,9 @@ import io.murmuration.BackupInfo;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.BackupTaken;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.LocalService;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServiceList;
+import io.murmuration.data.archive.StandIn;
 import io.murmuration.machine.internal.Partitions;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.ByteProgress;
@@ -80,6 +82,28 @@ public abstract class BackupTaker extends RemoteCommand {
             throw CommandException.unusable(
                     "The backup cannot be written to " + out + " (" + e + "). Check the directory and its disk.");
         }
+    }
+
+    /** Like {@link #takeInto}, but of a service only the shard with a partition, which pauses nothing. */
+    protected final void takePartitionInto(String partition, Path out) {
+        List<NodeClient> nodes = connection.open();
+        String chosen = chosenService(nodes);
+        if (chosen != null) {
+            LocalService found = nodes.stream()
+                    .flatMap(node -> services(node).stream())
+                    .flatMap(list -> list.services().stream())
+                    .filter(each -> each.service().equals(chosen))
+                    .findFirst()
+                    .orElseThrow(() -> CommandException.unusable("No node in --url runs the service " + chosen + "."));
+            if (found.partitionedAt() == null) {
+                throw CommandException.unusable("The service " + chosen + " has no partitions. Leave out --partition.");
+            }
+            int shard = ShardedGroup.of(chosen, StandIn.machine(), ShardSettings.ofShards(found.shards()))
+                    .shardOf(partition);
+            service = null;
+            continueWith(groupsOf(found).get(shard));
+        }
+        takeInto(out);
     }
 
     /** The sharded service that the options name or imply, or null for a group. */

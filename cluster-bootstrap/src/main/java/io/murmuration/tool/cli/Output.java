@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.core.model.text.Printable;
+import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +29,15 @@ public final class Output {
 
     public static ObjectNode object() {
         return JsonNodeFactory.instance.objectNode();
+    }
+
+    public boolean isJson() {
+        return json;
+    }
+
+    /** Standard output, for a command that makes its own text printable. */
+    public PrintWriter writer() {
+        return spec.commandLine().getOut();
     }
 
     /** Prints a line of the text result, formatted like {@link String#format}. Does nothing with {@code --json}. */

@@ -44,8 +44,8 @@ public abstract class RemoteCommand implements Callable<Integer> {
     @Option(
             names = "--group",
             paramLabel = "NAME",
-            description = "A group, such as bank or the shard shop-0-of-4; for entity, hold, projections, purge and"
-                    + " release also a"
+            description = "A group, such as bank or the shard shop-0-of-4; for entity, hold, projections, purge,"
+                    + " release, send and top also a"
                     + " sharded service. Optional if the node has only one.")
     private @Nullable String group;
 
@@ -342,7 +342,7 @@ public abstract class RemoteCommand implements Callable<Integer> {
     }
 
     /** Prints the reason and pauses before another attempt, or returns false if the timeout leaves no time for one. */
-    protected final boolean awaitRetry(Duration time, @Nullable String reason) {
+    public final boolean awaitRetry(Duration time, @Nullable String reason) {
         if (elapsed().plus(time).compareTo(timeout()) >= 0) {
             return false;
         }

@@ -294,12 +294,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
                             awaited.request()),
                     awaited.incarnation().getBytes(UTF_8));
         } else if (item instanceof Item.Timer timer) {
-            shard.managed.timer(new ManagedState.Timer(
-                    timer.key(),
-                    shard.elapsedAt(-timer.dueInMillis()),
-                    0,
-                    timer.command(),
-                    timer.setAside() == null ? null : new ManagedState.SetAside(timer.setAside())));
+            shard.add(timer);
         } else if (item instanceof Item.Effect effect) {
             pending.add(
                     shard,

@@ -2,8 +2,8 @@ package io.murmuration.tool.data;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.murmuration.BackupInfo;
 import io.murmuration.actor.StoredForms.SnapshotHead;
+import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.feed.EventRow;
 import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.feed.FeedTable;
@@ -33,19 +33,14 @@ import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.Relayed;
-import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.sharding.shard.Mail;
 import io.murmuration.sharding.shard.ShardState;
 import io.murmuration.tool.backup.BackupSource;
-import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
-import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -71,20 +66,10 @@ final class BackupReader {
 
     /** Checks a backup's file or directory. */
     BackupReader(Path backup, Application application, Consumer<String> lines) throws IOException {
-        ByteProgress progress = new ByteProgress(lines);
-        shards = new ArrayList<>();
-        if (Files.isDirectory(backup)) {
-            BackupManifest manifest = BackupManifest.read(backup);
-            for (BackupInfo listed : manifest.groups().subList(0, manifest.shards())) {
-                shards.add(BackupSource.checkListed(backup, manifest, listed, progress));
-            }
-            layout = Layout.of(manifest);
-            taken = manifest.taken();
-        } else {
-            shards.add(BackupSource.check(backup, progress));
-            layout = Layout.ofGroup(shards.get(0).info().group());
-            taken = shards.get(0).info().taken();
-        }
+        CheckedBackup checked = CheckedBackup.of(backup, lines);
+        layout = checked.layout();
+        taken = checked.taken();
+        shards = checked.shards();
         SqlDates.chooseTimeZone(application);
         this.application = application;
         this.lines = lines;
@@ -148,6 +133,11 @@ final class BackupReader {
             } else if (head.state().manifest().startsWith(ShardState.class.getName())) {
                 throw CommandException.unusable(layout.name() + " is one shard. Use a backup of its whole service.");
             }
+            if (head.timeMillis() - head.clockMillis() > LogTime.AHEAD_MILLIS_REPORTED) {
+                lines.accept("Warning: a clock was ahead, so Meta#time of "
+                        + shard.info().group() + " stands at " + Instant.ofEpochMilli(head.timeMillis())
+                        + ". To reset it, import an export with --reset-time.");
+            }
             return new Item.Shard(
                     head.last(),
                     head.timeMillis(),
@@ -174,7 +164,7 @@ final class BackupReader {
 
     private void read(int shard, Item.Sink sink) throws IOException {
         try (BackupRows rows = new BackupRows(shards.get(shard).file());
-                Garbage garbage = new Garbage(new BackupRows(shards.get(shard).file()))) {
+                DeletedRows garbage = new DeletedRows(shards.get(shard).file())) {
             Snapshot head = rows.head();
             Object state = codec.decodeHead(head.state());
             if (!application.hasEntities()) {
@@ -296,7 +286,8 @@ final class BackupReader {
                     ? null
                     : new Item.Timer(
                             timer.key(),
-                            timer.dueMillis() - now,
+                            timer.dueInMillis(now, head.clockMillis()),
+                            timer.isOnClock() ? Instant.ofEpochMilli(timer.dueMillis()) : null,
                             timer.hold() instanceof ManagedState.SetAside aside ? aside.why() : null,
                             opened(timer.command()));
         }
@@ -329,35 +320,5 @@ final class BackupReader {
         return Mail.isEnvelope(value.manifest())
                 ? application.codec.encode(Objects.requireNonNull(((Relayed<?>) codec.decode(value)).command()))
                 : value;
-    }
-
-    /**
-     * The cells that name the rows of deleted entities follow all rows, in the same order. So a second reader runs
-     * ahead.
-     */
-    private static final class Garbage implements Closeable {
-        private final BackupRows rows;
-        private byte[] cell = {};
-
-        Garbage(BackupRows rows) {
-            this.rows = rows;
-        }
-
-        boolean includes(byte[] key) throws IOException {
-            if (CellKeys.isEntity(key) || !CellKeys.holdsValue(key)) {
-                return false;
-            }
-            while (Arrays.compareUnsigned(cell, CellKeys.firstGarbage()) < 0
-                    || CellKeys.compareGarbage(cell, key) < 0) {
-                Row next = rows.next();
-                cell = next == null ? CellKeys.end() : next.key();
-            }
-            return CellKeys.compareGarbage(cell, key) == 0;
-        }
-
-        @Override
-        public void close() throws IOException {
-            rows.close();
-        }
     }
 }

@@ -4,19 +4,13 @@ import io.murmuration.codec.json.CellText;
 import io.murmuration.core.model.Codec;
 import io.murmuration.tool.cli.CommandException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.commons.csv.CSVException;
-import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
-import org.apache.commons.csv.QuoteMode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,25 +22,16 @@ final class CsvEntities {
 
     private static final Pattern FOOTER = Pattern.compile("\\(\\d+ rows?\\)");
     private static final Set<String> USUAL_NULLS = Set.of("NULL", "null", "(null)", "<null>", "<NULL>", "[NULL]");
-    private static final int TITLE_LINES_MAX = 20;
-    private static final String SEPARATORS = ",;\t|";
-
-    /** With this quote mode, an empty cell without quotes is null, as in PostgreSQL. */
-    private static final CSVFormat FORMAT =
-            CSVFormat.RFC4180.builder().setQuoteMode(QuoteMode.ALL_NON_NULL).get();
-
-    /** {@code end} is the number of characters up to the end of its line. */
-    private record Header(CSVFormat format, List<String> names, int line, int end) {
-        char separator() {
-            return format.getDelimiterString().charAt(0);
-        }
-    }
 
     private CsvEntities() {}
 
     /** An entity's origin is its first line, added to the file's. */
     static void read(InputText in, EntityColumns columns, Item.Sink sink, long origin) throws IOException {
-        Header header = headerOf(in, columns);
+        CsvHeader header = CsvHeader.find(in, columns::score);
+        if (header == null) {
+            throw CommandException.unusable(
+                    in.file + " has no header that names its columns. " + COPY + " " + columns.expected());
+        }
         long line = header.line();
         FileOptions options = columns.options;
         boolean isText = options.format == ColumnOptions.Format.TEXT;
@@ -54,10 +39,13 @@ final class CsvEntities {
             options.warn(
                     "It was read as CSV, with its rules for quotes and empty cells. " + options.whichFormat("csv"));
         }
+        boolean doubtsSpaces = options.format == null && header.hasDoubtfulSpaces(in);
         in.skipFully(header.end());
         try (CSVParser parser = header.format()
                 .builder()
                 .setNullString(options.nullMarker)
+                .setIgnoreSurroundingSpaces(
+                        options.format == null && header.format().getIgnoreSurroundingSpaces())
                 .get()
                 .parse(in)) {
             columns.check(header.names());
@@ -65,11 +53,12 @@ final class CsvEntities {
             while (true) {
                 line = isText ? line + 1 : header.line() + parser.getCurrentLineNumber() + 1;
                 in.beginRecord();
-                List<@Nullable String> record = isText ? nextOfText(in, header, options) : next(records);
+                List<@Nullable String> record =
+                        isText ? nextOfText(in, header, options) : CsvHeader.next(records, " " + COPY);
                 if (record == null) {
                     return;
                 }
-                Line cells = new Line(header, record, options);
+                Line cells = new Line(header, record, options, doubtsSpaces);
                 if (cells.check(in, line)) {
                     sink.accept(Item.NO_SHARD, columns.entityOf(header.names(), cells), origin + line);
                 }
@@ -79,7 +68,7 @@ final class CsvEntities {
         }
     }
 
-    private static @Nullable List<@Nullable String> nextOfText(InputText in, Header header, FileOptions options)
+    private static @Nullable List<@Nullable String> nextOfText(InputText in, CsvHeader header, FileOptions options)
             throws IOException {
         String line = in.readLine();
         return line == null
@@ -90,61 +79,7 @@ final class CsvEntities {
                         Objects.requireNonNullElse(options.nullMarker, PostgresText.NULL_MARKER));
     }
 
-    private static @Nullable List<@Nullable String> next(Iterator<CSVRecord> records) {
-        try {
-            return records.hasNext()
-                    ? new ArrayList<@Nullable String>(records.next().toList())
-                    : null;
-        } catch (UncheckedIOException failure) {
-            if (failure.getCause() instanceof CSVException) {
-                throw new BadField(
-                        "",
-                        "A quote is not closed, or text follows it. Write a quote inside a quoted value twice. "
-                                + COPY);
-            }
-            throw failure;
-        }
-    }
-
-    /** The first line with the most known names. */
-    private static Header headerOf(InputText in, EntityColumns columns) {
-        Header best = null;
-        long most = 0;
-        Matcher lines = Pattern.compile("([^\\r\\n]*)(\\r\\n?|\\n|\\z)").matcher(in.beginning);
-        for (int line = 1, left = TITLE_LINES_MAX; left > 0 && most < 2 && lines.find(); line++) {
-            left -= lines.group(1).isBlank() ? 0 : 1;
-            for (int at = 0; at < SEPARATORS.length(); at++) {
-                CSVFormat format =
-                        FORMAT.builder().setDelimiter(SEPARATORS.charAt(at)).get();
-                List<String> names = split(format, lines.group(1)).stream()
-                        .map(name -> name == null ? "" : name.strip())
-                        .toList();
-                if (columns.score(names) > most) {
-                    most = columns.score(names);
-                    best = new Header(format, names, line, lines.end());
-                }
-            }
-        }
-        if (best == null) {
-            throw CommandException.unusable(
-                    in.file + " has no header that names its columns. " + COPY + " " + columns.expected());
-        }
-        return best;
-    }
-
-    /** Returns nothing unless the text is one record. */
-    private static List<@Nullable String> split(CSVFormat format, String text) {
-        try (CSVParser parser = CSVParser.parse(text, format)) {
-            List<CSVRecord> records = parser.getRecords();
-            return records.size() == 1
-                    ? new ArrayList<@Nullable String>(records.get(0).toList())
-                    : new ArrayList<>();
-        } catch (IOException | UncheckedIOException malformed) {
-            return new ArrayList<>();
-        }
-    }
-
-    private record Line(Header header, List<@Nullable String> cells, FileOptions options)
+    private record Line(CsvHeader header, List<@Nullable String> cells, FileOptions options, boolean doubtsSpaces)
             implements EntityColumns.Line {
         /** Returns false for an empty record. */
         boolean check(InputText in, long line) {
@@ -153,7 +88,7 @@ final class CsvEntities {
             boolean repeatsHeader = true;
             for (int column = 0; column < cells.size(); column++) {
                 String name = column < names.size() ? names.get(column) : "";
-                String text = text(column);
+                String text = cell(column);
                 in.requireWellFormed(name, text);
                 any |= !text.isBlank();
                 repeatsHeader &= text.equals(name);
@@ -174,7 +109,7 @@ final class CsvEntities {
                         "",
                         "It repeats the header. Remove it, or if it is data, pass " + options.advice("--format", "csv")
                                 + ".");
-            } else if (cells.size() == 1 && FOOTER.matcher(text(0)).matches()) {
+            } else if (cells.size() == 1 && FOOTER.matcher(cell(0)).matches()) {
                 throw new BadField("", "It is the footer of psql. " + COPY);
             } else if (!any && cells.size() == names.size()) {
                 options.warn("Lines in which every column is empty or NULL were left out, because they have no key.");
@@ -206,18 +141,28 @@ final class CsvEntities {
 
         @Override
         public boolean isEmpty(int column) {
-            return text(column).isBlank();
+            return cell(column).isBlank();
         }
 
         @Override
         public String text(int column) {
+            if (doubtsSpaces && column > 0) {
+                throw new BadField(
+                        header.names().get(column),
+                        "The file has a space after each separator, except in its header. To drop these spaces, add them to the header too. To keep them, pass "
+                                + options.advice("--format", "csv") + ".");
+            }
+            return cell(column);
+        }
+
+        private String cell(int column) {
             return Objects.requireNonNullElse(cells.get(column), "");
         }
 
         @Override
         public String json(int column, ValueField field) {
             String name = header.names().get(column);
-            String text = field.isText() ? text(column) : text(column).strip();
+            String text = field.isText() ? text(column) : cell(column).strip();
             if (cells.get(column) == null) {
                 // Most programs write an empty string like a missing value.
                 boolean isEmptyString = field.type.hasRawClass(String.class)
@@ -238,7 +183,7 @@ final class CsvEntities {
                                 + " pass " + options.advice("--format", "csv") + ".");
             }
             return field.fromText(
-                    text.isEmpty() && !(field.mayBeEmpty() && text(column).isEmpty()) ? null : text, name);
+                    text.isEmpty() && !(field.mayBeEmpty() && cell(column).isEmpty()) ? null : text, name);
         }
     }
 }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the state at a cut of an archive as an ordinary backup, one group after the other. Not thread-safe. */
 final class CutBackup {
@@ -50,10 +51,11 @@ final class CutBackup {
     private final ArchiveReader reader;
     private final Cut cut;
     private final Timeline timeline;
-    private final DeliveredEffects effects;
+    private final @Nullable DeliveredEffects effects;
     private final boolean holds;
 
-    CutBackup(ArchiveReader reader, Cut cut, DeliveredEffects effects, boolean holds) {
+    /** Without {@code effects}, it reads no log beyond the cut. */
+    CutBackup(ArchiveReader reader, Cut cut, @Nullable DeliveredEffects effects, boolean holds) {
         this.holds = holds;
         this.reader = reader;
         this.cut = cut;
@@ -156,6 +158,9 @@ final class CutBackup {
     }
 
     private void listEffects(LogReplay replay, String group) throws IOException {
+        if (effects == null) {
+            return;
+        }
         try {
             effects.addAfterCut(replay, group, entry -> reader.reached("Listing the later effects of", group, entry));
         } catch (DamagedFile damaged) {

@@ -267,7 +267,7 @@ final class DeliveredEffects implements Closeable {
 
         private void due(ManagedState.Timer timer, long afterMillis, long horizonMillis) {
             LogTime now = replay.state().time();
-            long dueIn = timer.dueMillis() - now.elapsedMillis();
+            long dueIn = timer.dueInMillis(now.elapsedMillis(), now.clockMillis());
             // Readers take the id of every line that is not a discard for a UUID.
             ObjectNode line = lineOf(
                             group, ListedOutcome.ofTimer(timer.key()).toString(), Origin.TIMER, Outcome.UNKNOWN)

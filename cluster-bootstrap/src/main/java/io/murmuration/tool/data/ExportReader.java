@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -47,7 +48,7 @@ final class ExportReader {
     private final Path file;
     private final JsonLines lines;
     private final @Nullable SourceSchema schema;
-    private final Item.Cut cut;
+    private Item.Cut cut;
     private final ExportedShards exportedShards;
 
     /** The classes that have been found to fit a kind or table. */
@@ -81,6 +82,16 @@ final class ExportReader {
 
     Layout layout() {
         return cut.layout();
+    }
+
+    /** Sets the time of each shard back to when the data was taken, or to now if that lies ahead too. */
+    void resetTime() {
+        Instant time = Collections.min(List.of(cut.taken(), Instant.now()));
+        cut = new Item.Cut(
+                cut.layout(),
+                time,
+                cut.shards().stream().map(shard -> shard.notAfter(time)).toList(),
+                cut.schema());
     }
 
     private ExportLine readSource() throws IOException {
@@ -315,9 +326,18 @@ final class ExportReader {
             }
             key = TimerKey.prefix(owner.kind(), owner.key()) + key;
         }
+        Instant dueAt = line.has("meta.dueAt") ? Instant.ofEpochMilli(Math.max(0, line.time("meta.dueAt"))) : null;
+        if (dueAt != null
+                && !cut.shards().stream()
+                        .anyMatch(shard -> new LevelRules(shard.featureLevel(), false).timesByClock())) {
+            throw new BadField("meta.dueAt", "It needs feature level 8. Use meta.dueInMillis instead.");
+        }
         return new Item.Timer(
                 key,
-                line.signed("meta.dueInMillis"),
+                dueAt != null && !line.has("meta.dueInMillis")
+                        ? dueAt.toEpochMilli() - cut.taken().toEpochMilli()
+                        : line.signed("meta.dueInMillis"),
+                dueAt,
                 line.has("meta.setAside") ? line.text("meta.setAside") : null,
                 command);
     }

@@ -154,6 +154,9 @@ final class ExportWriter implements Item.Sink {
             TimerKey parts = application.hasEntities() ? TimerKey.of(timer.key()) : null;
             owned(line, parts == null ? null : new Item.Owner(parts.kind(), parts.entity()))
                     .put("name", parts == null ? timer.key() : parts.name());
+            if (timer.dueAt() != null) {
+                meta.put("dueAt", timer.dueAt().toString());
+            }
             if (timer.setAside() != null) {
                 meta.put("setAside", timer.setAside());
             }

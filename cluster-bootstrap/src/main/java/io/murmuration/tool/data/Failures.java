@@ -21,17 +21,22 @@ final class Failures {
 
     /** Runs work that publishes its result only at its end. */
     static <T> T explained(Work<T> work) {
+        return explained(" Nothing was written.", work);
+    }
+
+    /** Runs work, and appends a text to its errors. */
+    static <T> T explained(String nothing, Work<T> work) {
         try {
             return CompletableFuture.supplyAsync(
-                            () -> run(work), task -> new Thread(null, task, "murmuration-data", STACK_BYTES).start())
+                            () -> run(work, nothing),
+                            task -> new Thread(null, task, "murmuration-data", STACK_BYTES).start())
                     .join();
         } catch (CompletionException failed) {
             throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
         }
     }
 
-    private static <T> T run(Work<T> work) {
-        String nothing = " Nothing was written.";
+    private static <T> T run(Work<T> work, String nothing) {
         try {
             return work.run();
         } catch (CommandException failure) {

@@ -62,6 +62,13 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = "--shards", paramLabel = "N", description = "The number of shards, with the same default.")
     private @Nullable Integer shards;
 
+    @Option(
+            names = "--reset-time",
+            description =
+                    "Sets Meta#time of an export back to when it was taken, after a clock was ahead. Times that folds"
+                            + " have stored stay as they are.")
+    private boolean resetsTime;
+
     @Mixin
     private Output output;
 
@@ -87,6 +94,9 @@ public final class ImportCommand implements Callable<Integer> {
     private void build(Application application, InputText first, Staging staging) throws IOException {
         ExportReader export =
                 files.mayBeExport() && ExportReader.recognizes(first) ? new ExportReader(application, first) : null;
+        if (resetsTime && export != null) {
+            export.resetTime();
+        }
         Layout layout = layoutOf(
                 application.layout() != null || export == null ? application.layout() : export.layout(),
                 application.partitions());

@@ -41,6 +41,7 @@ final class InputText extends Reader {
     private final char[] buffer = new char[BEGINNING_CHARS];
     private int position;
     private int filled;
+    private boolean endsLine;
     private long recordChars;
     private long recordCharsMax = Row.VALUE_BYTES_MAX;
 
@@ -69,6 +70,7 @@ final class InputText extends Reader {
         for (int read = 0; read >= 0 && filled < buffer.length; filled += Math.max(0, read)) {
             read = in.read(buffer, filled, buffer.length - filled);
         }
+        endsLine = filled == 0 || buffer[filled - 1] == '\n';
         position = filled > 0 && buffer[0] == '\uFEFF' ? 1 : 0;
         beginning = new String(buffer, position, filled - position);
     }
@@ -80,6 +82,11 @@ final class InputText extends Reader {
                     "It is not valid " + charset
                             + ". Save the file as UTF-8, or pass --encoding, such as windows-1252.");
         }
+    }
+
+    /** Once all is read, whether it is empty or has ended with a line break. */
+    boolean endsLine() {
+        return endsLine;
     }
 
     /** An export has lines as long as its values. */
@@ -96,6 +103,7 @@ final class InputText extends Reader {
             position = 0;
             filled = Math.max(0, in.read(buffer));
             recordChars += filled;
+            endsLine = filled > 0 ? buffer[filled - 1] == '\n' : endsLine;
         }
         if (recordChars > recordCharsMax) {
             throw new BadField(

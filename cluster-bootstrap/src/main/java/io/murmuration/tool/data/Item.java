@@ -63,6 +63,18 @@ sealed interface Item {
         /** The lowest level that has a description. */
         static final int LEVEL_DESCRIBED = FeatureLevel.LOGGED_RESULTS;
 
+        /** The same with a time that is not after the given one. */
+        Shard notAfter(Instant time) {
+            return new Shard(
+                    last,
+                    Math.min(timeMillis, time.toEpochMilli()),
+                    elapsedMillis,
+                    version,
+                    retention,
+                    featureLevel,
+                    held);
+        }
+
         static Shard empty(int version, int featureLevel) {
             return new Shard(new EntryId(1, 1), 0, 0, version, ManagedState.Retention.INITIAL, featureLevel, Set.of());
         }
@@ -92,8 +104,13 @@ sealed interface Item {
     /** An entity awaits the answer to a request. See {@link Incarnations.Awaited}. */
     record Awaited(Owner owner, UUID request, String incarnation) implements Item {}
 
-    /** A timer under its stored key, and why it is set aside. */
-    record Timer(String key, long dueInMillis, @Nullable String setAside, Encoded command) implements Item {}
+    /** A timer under its stored key, with any wall-clock time, and why it is set aside. */
+    record Timer(
+            String key,
+            long dueInMillis,
+            @Nullable Instant dueAt,
+            @Nullable String setAside,
+            Encoded command) implements Item {}
 
     /** An effect, or a command in flight without its envelope. */
     record Effect(

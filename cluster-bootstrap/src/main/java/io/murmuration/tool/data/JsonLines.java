@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import io.murmuration.codec.ValueJson;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -96,6 +97,14 @@ final class JsonLines {
     /** Takes a valid string. */
     static String unquoted(String json) {
         return json.contains("\\") ? tree("", json).asText() : json.substring(1, json.length() - 1);
+    }
+
+    /** Takes valid JSON, and rounds none of its numbers. */
+    static JsonNode exactTree(byte[] json) throws IOException {
+        return TREES.reader()
+                .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+                .readTree(json);
     }
 
     static JsonNode tree(String field, String json) {

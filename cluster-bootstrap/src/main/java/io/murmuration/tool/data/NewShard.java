@@ -2,6 +2,7 @@ package io.murmuration.tool.data;
 
 import io.murmuration.BackupInfo;
 import io.murmuration.actor.format.SnapshotFormat;
+import io.murmuration.core.apply.LevelRules;
 import io.murmuration.core.apply.entities.LengthDigest;
 import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.feed.FeedTable;
@@ -100,6 +101,18 @@ final class NewShard {
             entities += Row.isEntity(key) ? 1 : 0;
             rowBytes += Row.size(key, value);
         }
+    }
+
+    void add(Item.Timer timer) {
+        long due = elapsedAt(-timer.dueInMillis());
+        ManagedState.Hold hold = null;
+        if (timer.setAside() != null) {
+            hold = new ManagedState.SetAside(timer.setAside());
+        } else if (timer.dueAt() != null && new LevelRules(start.featureLevel(), false).timesByClock()) {
+            due = timer.dueAt().toEpochMilli();
+            hold = new ManagedState.OnClock();
+        }
+        managed.timer(new ManagedState.Timer(timer.key(), due, 0, timer.command(), hold));
     }
 
     /** Must follow the last cell. */

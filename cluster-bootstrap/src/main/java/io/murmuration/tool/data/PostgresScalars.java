@@ -52,16 +52,21 @@ record PostgresScalars(Class<?> type, String text, String where, Consumer<String
 
     PostgresScalars {
         type = type.isPrimitive() ? ClassUtil.wrapperType(type) : type;
+        text = Number.class.isAssignableFrom(type)
+                ? CellText.withHyphen(text)
+                : isTime(type) ? CellText.withIsoDate(text) : text;
     }
 
     static boolean isText(Class<?> type) {
         return type == String.class || type == char.class || type == Character.class || type == char[].class;
     }
 
+    private static boolean isTime(Class<?> type) {
+        return type.getPackageName().equals("java.time") || Date.class.isAssignableFrom(type) || type == Calendar.class;
+    }
+
     String converted() {
-        boolean isTime = type.getPackageName().equals("java.time")
-                || Date.class.isAssignableFrom(type)
-                || type == Calendar.class;
+        boolean isTime = isTime(type);
         try {
             if (WHOLE.contains(type) || type == BigDecimal.class || type == Double.class || type == Float.class) {
                 return number(text.strip());

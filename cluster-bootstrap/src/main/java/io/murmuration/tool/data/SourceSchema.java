@@ -95,6 +95,10 @@ final class SourceSchema {
         if (dropping.contains(relation) && announced.add(relation)) {
             sink.accept(0, new Item.Dropped(relation), 0);
         }
+        return drops(relation);
+    }
+
+    boolean drops(String relation) {
         return dropping.contains(relation);
     }
 }

@@ -6,6 +6,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -15,7 +17,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A private directory for unfinished files. It is deleted on failure, SIGINT and SIGTERM, and by the next run after a
@@ -23,6 +27,9 @@ import java.util.stream.Stream;
  */
 final class Staging implements Closeable {
     private static final String LOCK = "lock";
+    private static final String TEMPORARY = "murmuration-copy-";
+    private static final long NEW_MILLIS = 60_000;
+
     private final Path directory;
     private final FileChannel lock;
     private final Thread onExit = new Thread(this::discard);
@@ -44,6 +51,15 @@ final class Staging implements Closeable {
             Files.createDirectory(directory);
         }
         restrict(directory, "rwx------");
+        Staging staging = locked(directory);
+        if (staging == null) {
+            throw CommandException.unusable("Another command is writing " + target + ". Wait for it.");
+        }
+        return staging;
+    }
+
+    /** Returns null if another process uses the directory. */
+    private static @Nullable Staging locked(Path directory) throws IOException {
         FileChannel lock = FileChannel.open(
                 directory.resolve(LOCK),
                 StandardOpenOption.CREATE,
@@ -51,12 +67,37 @@ final class Staging implements Closeable {
                 LinkOption.NOFOLLOW_LINKS);
         if (lock.tryLock() == null) {
             lock.close();
-            throw CommandException.unusable("Another command is writing " + target + ". Wait for it.");
+            return null;
         }
         Staging staging = new Staging(directory, lock);
         staging.clear();
         Runtime.getRuntime().addShutdownHook(staging.onExit);
         return staging;
+    }
+
+    /** Creates a directory among the temporary files, and deletes those that killed runs of this user have left. */
+    static Staging temporary() throws IOException {
+        Path directory = Files.createTempDirectory(TEMPORARY);
+        Staging staging = Objects.requireNonNull(locked(directory));
+        try (DirectoryStream<Path> others = Files.newDirectoryStream(directory.getParent(), TEMPORARY + "*")) {
+            for (Path other : others) {
+                deleteIfAbandoned(other, directory);
+            }
+        }
+        return staging;
+    }
+
+    private static void deleteIfAbandoned(Path other, Path own) {
+        try {
+            // A new directory gets its lock a moment later.
+            if (Files.isDirectory(other, LinkOption.NOFOLLOW_LINKS)
+                    && Files.getOwner(other, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own))
+                    && Files.getLastModifiedTime(other).toMillis() < System.currentTimeMillis() - NEW_MILLIS) {
+                Optional.ofNullable(locked(other)).ifPresent(Staging::close);
+            }
+        } catch (IOException | UncheckedIOException | OverlappingFileLockException inUse) {
+            // Its own run deletes it.
+        }
     }
 
     Path directory() {
@@ -70,7 +111,7 @@ final class Staging implements Closeable {
         return file;
     }
 
-    private static void restrict(Path path, String permissions) throws IOException {
+    static void restrict(Path path, String permissions) throws IOException {
         if (BackupFiles.isPosix(path)) {
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
         }

@@ -53,7 +53,7 @@ record TextLines(PrintWriter out, CommandReader commands) implements EntryWalk.S
             return "tick";
         }
         if (payload instanceof Payload.Resume resume) {
-            return "resume  key " + Printable.quoted(resume.queue());
+            return resume.isOnClock() ? "resume  wall clock" : "resume  key " + Printable.quoted(resume.queue());
         }
         if (payload instanceof Payload.Held held) {
             return held.hold() instanceof ManagedState.Parked parked

@@ -66,7 +66,7 @@ final class PartitionFilterTest implements Item.Sink {
     }
 
     private static Item timer(String key, String command) {
-        return new Item.Timer(key, 0, "it threw", new Encoded(1, command, new byte[0]));
+        return new Item.Timer(key, 0, null, "it threw", new Encoded(1, command, new byte[0]));
     }
 
     private static Item effectOfGlobex(String value) {

@@ -104,6 +104,51 @@ final class PlainFilesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {",", ";", "|"})
+    void aSpaceAfterEachSeparatorIsNoPartOfAValue(String separator) throws IOException {
+        String header = CSV.lines().findFirst().orElseThrow();
+        String padded = CSV.replace(",", separator + " ");
+
+        assertThat(read(padded)).isEqualTo(Map.of("007", ZOE));
+        assertThatThrownBy(() -> read(header.replace(",", separator) + padded.substring(padded.indexOf('\n'))))
+                .hasMessageContaining("a space after each separator, except in its header");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"2030/01/31", "2030.1.31", "31 Jan 2030", "31-JAN-2030", "31st January 2030", "Jan 31 2030"})
+    void readsADateThatCannotBeMisread(String date) throws IOException {
+        assertThat(read(CSV.replace("2030-01-31", date))).containsValue(ZOE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"01/02/2030", "31 Jan 30", "2030/31/01", "31 Feb 2030", "31 Janx 2030"})
+    void refusesAnyOtherDate(String date) {
+        assertThatThrownBy(() -> read(CSV.replace("2030-01-31", date))).hasMessageContaining("field since");
+    }
+
+    @Test
+    void spacesInTheHeaderAloneTrimNoValue() throws IOException {
+        String header = CSV.lines().findFirst().orElseThrow();
+        Person person =
+                (Person) read(CSV.replace(header, header.replace(",", ", ")).replace(",t,,", ",t,x  ,"))
+                        .get("007");
+
+        assertThat(person.note()).contains("x  ");
+    }
+
+    @Test
+    void readsAUnicodeMinusOnlyInNumbers() throws IOException {
+        Person person = (Person) read(CSV.replace("1200", "\u22121200")
+                        .replace("9.50", "\u22129.50")
+                        .replace(",t,,", ",t,\u22121,"))
+                .get("007");
+
+        assertThat(List.of(person.cents(), person.rate(), person.note()))
+                .isEqualTo(List.of(-1200L, new BigDecimal("-9.50"), Optional.of("\u22121")));
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"1200.0", "1.200E+03", "\"1200\"", " 1200"})
     void readsAWholeNumberExactly(String cents) throws IOException {
         assertThat(read(CSV.replace("1200", cents))).containsValue(ZOE);

@@ -1,7 +1,10 @@
 package io.murmuration.machine;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change to timers, effects, the feed or an entity that a fold requests through {@link Applied}. It takes effect
@@ -19,13 +22,31 @@ public sealed interface Action {
      * @param key identifies the timer within the group
      * @param delay the time until the command is applied, measured in {@link Meta#elapsed}
      * @param command the command
+     * @param at the {@link Meta#clock} from which it is applied, in place of the delay; or null (since 0.6.0)
      * @since 0.2.0
      */
-    record Schedule(String key, Duration delay, Command<?> command) implements Action {
+    record Schedule(
+            String key,
+            Duration delay,
+            Command<?> command,
+            @Nullable Instant at) implements Action {
         private static final Duration DELAY_MAX = Duration.ofDays(365_000);
+        private static final Instant AT_MAX = Instant.parse("9999-12-31T00:00:00Z");
 
-        /** Rejects null. A negative delay becomes zero, and one above 1,000 years is capped. */
+        /**
+         * Rejects null. A negative delay becomes zero, and one above 1,000 years is capped. An instant is rounded up to
+         * milliseconds, and limited to the years 1970 to 9999.
+         *
+         * @since 0.6.0
+         */
         public Schedule {
+            if (at != null) {
+                at = at.isAfter(AT_MAX)
+                        ? AT_MAX
+                        : at.isBefore(Instant.EPOCH)
+                                ? Instant.EPOCH
+                                : at.plusNanos(999_999).truncatedTo(ChronoUnit.MILLIS);
+            }
             Keys.requireForAction(key);
             Objects.requireNonNull(command, "A timer needs a command.");
             if (Objects.requireNonNull(delay, "A timer needs a delay.").isNegative()) {
@@ -33,6 +54,29 @@ public sealed interface Action {
             } else if (delay.compareTo(DELAY_MAX) > 0) {
                 delay = DELAY_MAX;
             }
+        }
+
+        /**
+         * Schedules a command after a delay.
+         *
+         * @param key identifies the timer within the group
+         * @param delay the time until the command is applied
+         * @param command the command
+         */
+        public Schedule(String key, Duration delay, Command<?> command) {
+            this(key, delay, command, null);
+        }
+
+        /**
+         * Schedules a command at a wall-clock time, like {@link Applied#scheduleAt}.
+         *
+         * @param key identifies the timer within the group
+         * @param at the time from which the command is applied
+         * @param command the command
+         * @since 0.6.0
+         */
+        public Schedule(String key, Instant at, Command<?> command) {
+            this(key, Duration.ZERO, command, Objects.requireNonNull(at, "A timer needs a time."));
         }
     }
 

@@ -2,6 +2,7 @@ package io.murmuration.machine;
 
 import io.murmuration.machine.internal.Request;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -133,6 +134,23 @@ public record Applied<S, R>(
      */
     public Applied<S, R> schedule(String key, Duration delay, Command<?> command) {
         return with(new Action.Schedule(key, delay, command));
+    }
+
+    /**
+     * Like {@link #schedule}, for a wall-clock time. The command's {@link Meta#clock} is at least that time. Unlike a
+     * delay, it is not postponed by an outage.
+     *
+     * <p>While the earliest such timer is more than seven days late, the clock may be wrong, so none fires until an
+     * operator runs {@code murmuration release}. Below feature level 8, the time is stored as a delay.
+     *
+     * @param key identifies the timer, as for {@link #schedule}
+     * @param at the time, rounded up to milliseconds; one that has passed means as soon as possible
+     * @param command a command that has a fold
+     * @return a copy of this result with the timer
+     * @since 0.6.0
+     */
+    public Applied<S, R> scheduleAt(String key, Instant at, Command<?> command) {
+        return with(new Action.Schedule(key, at, command));
     }
 
     /**

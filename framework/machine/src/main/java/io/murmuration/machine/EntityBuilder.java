@@ -371,6 +371,25 @@ public final class EntityBuilder<E> {
     }
 
     /**
+     * Registers a query that counts the rows of an index, or of a whole table, across all entities and shards. Each
+     * shard counts up to {@link RowCount#LIMIT_MAX} of its rows at one moment, but the shards do so at different
+     * moments.
+     *
+     * @param type the query's concrete class
+     * @param range a pure function that selects the rows; its page size is ignored
+     * @param answer a pure function of the count
+     * @param <R> the type of the reply
+     * @param <Q> the type of the query
+     * @return this builder
+     * @throws IllegalArgumentException if the class already has a function, or is abstract
+     * @since 0.6.0
+     */
+    public <R, Q extends Query<R>> EntityBuilder<E> counting(
+            Class<Q> type, Function<? super Q, ? extends RowRange<?>> range, BiFunction<RowCount, Q, R> answer) {
+        return this.<Q, R>addQuery(type, kind -> PageQuery.ofCount(range, answer));
+    }
+
+    /**
      * Declares effects, like {@link StateMachine.Builder#emitting}. One that is a command of this machine needs no
      * handler: it is applied to its entity exactly once, in whichever shard.
      *

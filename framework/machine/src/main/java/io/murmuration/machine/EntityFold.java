@@ -362,7 +362,7 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
                             + " has a command for another entity. Schedule one for this entity, and emit it from"
                             + " there.");
                 }
-                scoped.add(new Action.Schedule(prefix + timer.key(), timer.delay(), timer.command()));
+                scoped.add(new Action.Schedule(prefix + timer.key(), timer.delay(), timer.command(), timer.at()));
             } else if (action instanceof Action.Cancel) {
                 scoped.add(new Action.Cancel(prefix + action.key()));
             } else if (action instanceof Action.Emit emit && emit.effect() instanceof Request<?> asked) {

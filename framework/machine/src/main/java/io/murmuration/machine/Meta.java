@@ -14,20 +14,21 @@ import java.util.UUID;
  * {@code toString}.
  *
  * <p>Only those four are encoded, too. A {@code Meta} that is kept in a state, command or reply loses its
- * {@link #id()}, {@link #newRandom()}, {@link #version()} and {@link #caller()} when it is decoded, so replicas that
- * used them later would diverge. Call them in the fold that receives the {@code Meta}, and store the results.
+ * {@link #clock()}, {@link #id()}, {@link #newRandom()}, {@link #version()} and {@link #caller()} when it is decoded,
+ * so replicas that used them later would diverge. Call them in the fold that receives the {@code Meta}, and store the
+ * results.
  *
  * @param index the entry's log index
  * @param term the term of the leader that created the entry
- * @param time the leader's wall-clock time when it created the entry; it never goes backwards (§8)
+ * @param time the latest wall-clock time that any leader has had up to this entry. It never goes backwards (§8), so it
+ *     stands still after a clock was ahead. {@link #clock()} does not
  * @param elapsed the sum of the steps of the leaders' clocks, each capped at 10 s. Use it for expiry: a clock that
  *     jumps ahead can neither expire everything at once nor suspend expiry after it is set back
  * @param group the random id of the group that logged the entry; a restored or recovered group has a new one (since
  *     0.2.0)
  * @param version the machine version that is active at this entry; 0 until one is activated (since 0.2.0)
- * @param stamp the leader's clock, which unlike {@code time} also moves after a clock was ahead. Sharding tells the
- *     histories of a shard apart by it. Do not use it in a fold: it is 0 below feature level 4, in streams and in tests
- *     (since 0.3.0)
+ * @param stamp the leader's clock in milliseconds, or 0 below feature level 4 and in streams. Sharding tells the
+ *     histories of a shard apart by it. In a fold, use {@link #clock()} (since 0.3.0)
  * @param caller the authenticated name under which an HTTP API has sent the command, also in the folds that it calls.
  *     It is empty for timers, sent commands, answers and Java clients, and below feature level 7 (since 0.5.0)
  * @param step 0 in the entry's own fold, and counts from 1 in those that it {@linkplain Rows#call calls}. Each step has
@@ -107,6 +108,18 @@ public record Meta(
      */
     public Meta withCaller(String name) {
         return new Meta(index, term, time, elapsed, group, version, stamp, Optional.of(name), step);
+    }
+
+    /**
+     * Returns the leader's wall-clock time. Use it for dates, and with {@link Applied#scheduleAt}. Unlike
+     * {@link #time}, it follows a clock that is set back by more than 10 s, so it recovers from one that was ahead. It
+     * waits out a smaller step, such as the difference between two leaders.
+     *
+     * @return the same instant on every node and at every replay; in streams and below feature level 4, {@link #time}
+     * @since 0.6.0
+     */
+    public Instant clock() {
+        return stamp == 0 ? time : Instant.ofEpochMilli(stamp);
     }
 
     /**

@@ -34,6 +34,20 @@ public interface Rows {
     <T> RowPage<T> page(RowRange<T> range);
 
     /**
+     * Counts the rows of a range without decoding them. Ten of them count as one row toward the limit of reads. In a
+     * fold, it needs feature level 7.
+     *
+     * @param range a range as for {@link #page}, whose page size is ignored
+     * @param limit where to stop, from 1; one above {@link RowCount#LIMIT_MAX} becomes that. A range of a table also
+     *     stops after 64 MiB of rows
+     * @return the count, which includes this fold's changes to rows
+     * @since 0.6.0
+     */
+    default RowCount count(RowRange<?> range, int limit) {
+        throw new UnsupportedOperationException("These rows cannot be counted.");
+    }
+
+    /**
      * {@return whether an index can be read} That is false until one that was {@linkplain Index#addedIn added} is built
      * in this entity's group.
      *

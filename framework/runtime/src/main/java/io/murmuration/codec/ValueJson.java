@@ -194,6 +194,18 @@ public final class ValueJson {
         return fields;
     }
 
+    /** The stored name of each field of a class, by that name and by its name in the source code. */
+    public Map<String, String> namesOf(Class<?> type) {
+        Map<String, String> names = new LinkedHashMap<>();
+        current.getSerializationConfig().introspect(current.constructType(type)).findProperties().stream()
+                .filter(BeanPropertyDefinition::couldSerialize)
+                .forEach(field -> {
+                    names.putIfAbsent(field.getInternalName(), field.getName());
+                    names.put(field.getName(), field.getName());
+                });
+        return names;
+    }
+
     /** A context in which to look up how a type is read. */
     public DeserializationContext newContext() {
         return ((DefaultDeserializationContext) current.getDeserializationContext())

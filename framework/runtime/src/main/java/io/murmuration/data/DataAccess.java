@@ -38,6 +38,6 @@ public interface DataAccess {
     /** Runs the first phase of a purge in a shard, or with an id for the journals the second. */
     CompletionStage<Purge.Phase> purge(int shard, @Nullable UUID scrub, Duration timeout, Consumer<String> progress);
 
-    /** Runs a linearizable read of entities, and returns its JSON. */
-    CompletionStage<byte[]> inspect(int shard, EntityQuery query, Duration timeout);
+    /** Runs a linearizable read, and returns its JSON. */
+    CompletionStage<byte[]> inspect(int shard, OperatorQuery query, Duration timeout);
 }

@@ -22,6 +22,7 @@ import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.EntityState;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -182,17 +183,16 @@ public final class EntityDocuments {
 
     private boolean addTimer(ArrayNode items, String name, ManagedState.Timer timer) {
         String held = timer.hold() instanceof ManagedState.Parked ? "parked" : "set aside";
-        return add(
-                items,
-                Integer.MAX_VALUE,
-                item -> withValue(
-                        item.put("name", name)
-                                .put(
-                                        "dueInMillis",
-                                        timer.dueMillis() - state.time().elapsedMillis())
-                                .put("state", timer.hold() == null ? "scheduled" : held),
-                        timer.command(),
-                        VALUE_BYTES_MAX));
+        return add(items, Integer.MAX_VALUE, item -> {
+            item.put("name", name);
+            if (timer.isOnClock()) {
+                item.put("dueAt", Instant.ofEpochMilli(timer.dueMillis()).toString());
+            } else {
+                item.put("dueInMillis", timer.dueMillis() - state.time().elapsedMillis());
+            }
+            item.put("state", timer.hold() == null || timer.isOnClock() ? "scheduled" : held);
+            withValue(item, timer.command(), VALUE_BYTES_MAX);
+        });
     }
 
     private boolean scanTimers(String prefix, Predicate<ManagedState.Timer> adding) {

@@ -1,19 +1,22 @@
 package io.murmuration.data;
 
+import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.rows.RowInput;
 import io.murmuration.core.apply.rows.RowOutput;
+import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 
 /**
- * An operator's read of entities. It is sent as a query with a reserved serializer id, which an older node declines.
+ * An operator's read of entities.
  *
  * @param kind empty for the first kind
  * @param key the entity to show with its rows and pending work, or empty to list entities
  * @param after the position after which the list, or the entity's rows, continue; empty at their start
  */
-public record EntityQuery(String kind, String key, String after, int limit) {
-    private static final int SERIALIZER = -0x454E54;
+public record EntityQuery(String kind, String key, String after, int limit) implements OperatorQuery {
+    static final int SERIALIZER = -0x454E54;
 
+    @Override
     public Encoded encoded() {
         return new Encoded(
                 SERIALIZER,
@@ -21,12 +24,17 @@ public record EntityQuery(String kind, String key, String after, int limit) {
                 new RowOutput().text(kind).text(key).text(after).number(limit).finish());
     }
 
-    public static boolean isOne(Encoded query) {
-        return query.serializer() == SERIALIZER;
+    @Override
+    public byte[] answer(AppliedState<?> state, Codec codec, int bytesMax) {
+        return new EntityDocuments(state, codec, bytesMax).answer(this);
     }
 
-    public static EntityQuery of(Encoded query) {
-        RowInput in = new RowInput(query.bytes());
+    @Override
+    public String needs() {
+        return "A member cannot show entities, which needs 0.4.0 or later.";
+    }
+
+    static EntityQuery of(RowInput in) {
         return new EntityQuery(in.text(), in.text(), in.text(), (int) in.number());
     }
 }

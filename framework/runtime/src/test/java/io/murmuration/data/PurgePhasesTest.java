@@ -54,7 +54,7 @@ final class PurgePhasesTest {
         }
 
         @Override
-        public CompletionStage<byte[]> inspect(int shard, EntityQuery query, Duration timeout) {
+        public CompletionStage<byte[]> inspect(int shard, OperatorQuery query, Duration timeout) {
             throw new UnsupportedOperationException();
         }
     }

@@ -1,8 +1,10 @@
 package io.murmuration.sharding.page;
 
 import io.murmuration.NotAppliedException;
+import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.RowCount;
 import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.PageSource;
@@ -10,6 +12,7 @@ import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.sharding.page.PageRequests.AnswerOne;
 import io.murmuration.sharding.page.PageRequests.AnswerPage;
+import io.murmuration.sharding.page.PageRequests.CountRows;
 import io.murmuration.sharding.page.PageRequests.ReadRows;
 import io.murmuration.sharding.routing.GroupSlot;
 import java.time.Duration;
@@ -20,13 +23,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * One read of a page. It asks every shard that can hold a part, and fails if one fails. It holds the merged page and at
- * most {@link #IN_FLIGHT_MAX} replies of 64 KiB, however many shards there are. Thread-safe.
+ * One read of a page or a count. It asks every shard that can hold a part, and fails if one fails. It holds the merged
+ * page and at most {@link #IN_FLIGHT_MAX} replies of 64 KiB, however many shards there are. Thread-safe.
  */
 final class PageRead<R> {
     private static final int IN_FLIGHT_MAX = 16;
@@ -44,6 +48,8 @@ final class PageRead<R> {
     private final List<Part> parts = new ArrayList<>();
     private final List<CompletableFuture<?>> inFlight = new ArrayList<>();
     private int asked;
+    private int counted;
+    private RowCount total = new RowCount(0, true);
 
     /** If it {@code waits}, its requests outlast restarts and moves like any wait. */
     PageRead(ShardedPages service, Query<R> query, Supplier<Duration> left, boolean waits) {
@@ -56,14 +62,18 @@ final class PageRead<R> {
     CompletableFuture<R> start() {
         var unused = result.whenComplete((answer, failure) -> cancelIfEnded());
         guarded(() -> {
-            PageMerge merge = new PageMerge(
-                    source(),
-                    Objects.requireNonNull(PageQuery.of(service.definition().machine(), query))
-                            .range()
-                            .apply(query));
+            var function =
+                    Objects.requireNonNull(PageQuery.of(service.definition().machine(), query));
+            PageSource source = source();
+            KeyRange range = function.range().apply(query);
+            PageMerge merge = new PageMerge(source, range);
             int[] shards = service.shardsOf(query);
             for (int request = 0; request < IN_FLIGHT_MAX; request++) {
-                askNext(merge, shards);
+                if (function.counter() == null) {
+                    askNext(merge, shards);
+                } else {
+                    countNext(new CountRows(source, range.from()), shards, function.counter());
+                }
             }
         });
         return result;
@@ -73,6 +83,7 @@ final class PageRead<R> {
         return PageRequests.sourceOf(service.definition().machine(), query);
     }
 
+    /** Empty for a count. */
     synchronized List<Part> parts() {
         return List.copyOf(parts);
     }
@@ -98,6 +109,33 @@ final class PageRead<R> {
                 answer(merge.rows(), merge.next());
             } else {
                 askNext(merge, shards);
+            }
+        });
+    }
+
+    private void countNext(CountRows wanted, int[] shards, BiFunction<RowCount, Query<R>, R> answer) {
+        int shard;
+        synchronized (this) {
+            if (asked == shards.length || result.isDone()) {
+                return;
+            }
+            shard = shards[asked++];
+        }
+        String group = service.definition().groupName(shard);
+        ask(shard, wanted, failure -> explained(group, "count", "0.6.0", failure), part -> {
+            if (part.refusal().isPresent()) {
+                throw new NotAppliedException.QueryFailed("Shard " + shard + " cannot return its part of a count. "
+                        + part.refusal().get().replace("<group>", group));
+            }
+            RowCount all;
+            synchronized (this) {
+                total = new RowCount(total.value() + part.value(), total.exact() && part.exact());
+                all = ++counted == shards.length ? total : null;
+            }
+            if (all == null) {
+                countNext(wanted, shards, answer);
+            } else {
+                result.complete(PageRequests.requireAnswer(answer.apply(all, query)));
             }
         });
     }
@@ -207,13 +245,16 @@ final class PageRead<R> {
 
     /** Reading rows runs no application code, so it fails as a query on a member that does not know it. */
     static Throwable explained(ShardedPages service, int shard, Throwable failure) {
+        return explained(service.definition().groupName(shard), "page", "0.4.0", failure);
+    }
+
+    private static Throwable explained(String group, String what, String release, Throwable failure) {
         if (!(failure instanceof NotAppliedException.QueryFailed)) {
             return failure;
         }
-        Throwable explained = new NotAppliedException.QueryFailed(
-                "A member of " + service.definition().groupName(shard)
-                        + " cannot return its part of a page. That needs Murmuration 0.4.0 or later,"
-                        + " so upgrade all nodes, and use queryAll until then.");
+        Throwable explained = new NotAppliedException.QueryFailed("A member of " + group
+                + " cannot return its part of a " + what + ". That needs Murmuration " + release + " or later,"
+                + " so upgrade all nodes, and use queryAll until then.");
         explained.addSuppressed(failure);
         return explained;
     }

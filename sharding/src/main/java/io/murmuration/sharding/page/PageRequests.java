@@ -3,6 +3,7 @@ package io.murmuration.sharding.page;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.RowCount;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.PageQuery;
@@ -68,6 +69,17 @@ public final class PageRequests {
 
     record Checksum(long value) {}
 
+    /** Counts a range. */
+    record CountRows(PageSource source, String from) implements Query<Counted>, Partitions.RangeRead {
+        @Override
+        public KeyRange positions() {
+            return KeyRange.all().continuingAt(Optional.of(from));
+        }
+    }
+
+    /** A shard's count, or as in {@link Rows} why it has none. */
+    record Counted(long value, boolean exact, Optional<String> refusal) {}
+
     /** Answers the application's query on the shard of an entity that has a page to itself. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record AnswerOne(byte[] query, String key, Optional<String> next) implements Query<Answered> {}
@@ -88,6 +100,7 @@ public final class PageRequests {
                         ReadChecksum.class,
                         (state, asked) -> new Checksum(
                                 read(entitiesOf(state), asked.rows()).checksum()))
+                .answering(CountRows.class, (state, asked) -> count(entitiesOf(state), asked))
                 .answering(AnswerPage.class, (state, asked) -> answerPage(application, entitiesOf(state), asked))
                 .answering(AnswerOne.class, (state, asked) -> answer(application, entitiesOf(state), asked));
     }
@@ -118,6 +131,15 @@ public final class PageRequests {
                     Optional.empty(),
                     -1,
                     Optional.of(String.valueOf(refused.getMessage())));
+        }
+    }
+
+    private static Counted count(EntityState<?> entities, CountRows asked) {
+        try {
+            RowCount count = asked.source().count(entities, asked.positions());
+            return new Counted(count.value(), count.exact(), Optional.empty());
+        } catch (EntityRefused refused) {
+            return new Counted(0, false, Optional.of(String.valueOf(refused.getMessage())));
         }
     }
 
@@ -159,11 +181,14 @@ public final class PageRequests {
 
     /** Applies the application's answer function. */
     static <R> R answer(StateMachine<?> application, Query<R> query, Page<Object> page) {
-        return Objects.requireNonNull(
+        return requireAnswer(
                 Objects.requireNonNull(PageQuery.of(application, query), "This release reads no page for the query.")
                         .answer()
-                        .apply(asDeclared(application, query, page), query),
-                "The answer is null; answer with a value, for example an Optional.");
+                        .apply(asDeclared(application, query, page), query));
+    }
+
+    static <R> R requireAnswer(@Nullable R answer) {
+        return Objects.requireNonNull(answer, "The answer is null; answer with a value, for example an Optional.");
     }
 
     /** The values have been decoded without their cells, so a bare number may have its stored class. */

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -15,11 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One wait for a page. Each round reads the page, and then waits on each of its shards until one's rows differ from
- * those that were read, so no lasting change is missed. Thread-safe.
+ * those that were read, so no lasting change is missed. A count is repeated after a pause instead, because watching it
+ * would scan its range after every change. Thread-safe.
  */
 final class PageWait<R, T> {
     /** Bounds the reads of a range that changes all the time, or that two replicas have encoded differently. */
     private static final long ROUND_NANOS_MIN = 100_000_000;
+
+    private static final long COUNT_PAUSE_NANOS = 1_000_000_000;
 
     private final ShardedPages service;
     private final Query<R> query;
@@ -59,6 +63,11 @@ final class PageWait<R, T> {
         Duration timeout = left.get();
         if (timeout.compareTo(Duration.ZERO) <= 0) {
             fail(new TimeoutException());
+            return;
+        }
+        if (parts.isEmpty()) {
+            long pause = Math.min(COUNT_PAUSE_NANOS, TimeUnit.NANOSECONDS.convert(timeout));
+            var unusedCancel = service.scheduler().schedule(pause, this::read);
             return;
         }
         CompletableFuture<Boolean> changed = new CompletableFuture<>();

@@ -7,8 +7,8 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
 import io.murmuration.Versioned;
 import io.murmuration.data.DataAccess;
-import io.murmuration.data.EntityQuery;
 import io.murmuration.data.HoldAccess;
+import io.murmuration.data.OperatorQuery;
 import io.murmuration.data.Purge;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
@@ -472,7 +472,7 @@ public final class RoutedService implements ShardedService, HoldAccess, DataAcce
     }
 
     @Override
-    public CompletionStage<byte[]> inspect(int shard, EntityQuery query, Duration timeout) {
+    public CompletionStage<byte[]> inspect(int shard, OperatorQuery query, Duration timeout) {
         return slots.get(shard).call(timeout, (client, left) -> ((DataAccess) client).inspect(0, query, left));
     }
 

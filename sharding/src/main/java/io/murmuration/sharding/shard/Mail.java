@@ -1,5 +1,8 @@
 package io.murmuration.sharding.shard;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,16 @@ public final class Mail {
         return effect instanceof Envelope<?> envelope
                 && Objects.requireNonNull(received.get(envelope.target()))
                         .contains(envelope.sender(), envelope.sequence());
+    }
+
+    /** The same for the stored fields of an envelope. False if its target was not noted. */
+    public boolean hasArrived(JsonNode envelope) throws IOException {
+        Received target = received.get(envelope.path("target").asInt());
+        ByteBuffer sender = ByteBuffer.wrap(envelope.path("sender").binaryValue());
+        return target != null
+                && target.contains(
+                        new UUID(sender.getLong(), sender.getLong()),
+                        envelope.path("sequence").asLong());
     }
 
     /** Addresses the next command of a sender, whose id no running shard may have. */

@@ -241,6 +241,13 @@ final class EntityMutants {
                         .patch("sharding/page/PageRead.java", "last = parts.size() ==", "last = parts.size() + 1 ==")
                         .withShardedEntities("LOSS")
                         .caughtBy("TRUE_READ"),
+                Mutant.of("count lacks the slowest shard", SOURCE, "a count is too low")
+                        .patch(
+                                "sharding/page/PageRead.java",
+                                "++counted == shards.length",
+                                "++counted + 1 >= shards.length")
+                        .withShardedEntities("LOSS")
+                        .caughtBy("TRUE_READ"),
                 Mutant.of("pages merged in UTF-16 order", SOURCE, "a page is out of order")
                         .patch(MERGE, "new TreeMap<>(KeyRange::compare)", "new TreeMap<>()")
                         .withShardedEntities("LOSS")

@@ -19,11 +19,15 @@ final class ManagedMutants {
                 Mutant.of("a tick fires a timer that is not due", "timers", "a timer fires early")
                         .patch(
                                 "core/apply/PreparedEntry.java",
-                                "timer == null || timer.dueMillis() > now.elapsedMillis()",
+                                "timer == null || timer.dueInMillis(now.elapsedMillis(), now.clockMillis()) > 0",
                                 "timer == null")
                         .withJobs("CRASH")
                         .caughtBy("TIMER_ONCE")
                         .from(6),
+                Mutant.of("any clock is plausible", "timers", "a wrong clock fires a year's timers")
+                        .patch("core/apply/leader/ClockSchedule.java", "isTooLate(tables, clock) ? 0", "false ? 0")
+                        .withJobs("CLOCK_JUMP")
+                        .caughtBy("TIMER_ONCE"),
                 Mutant.of("a fired timer stays", "timers", "a timer fires twice")
                         .patch("core/apply/EntryApplier.java", "state.managed().timers.cancel(next.timer().key());", "")
                         .withJobs("CRASH")

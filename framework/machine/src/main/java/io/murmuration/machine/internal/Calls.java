@@ -9,6 +9,7 @@ import io.murmuration.machine.Keys;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.RowCount;
 import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
 import java.util.List;
@@ -217,6 +218,12 @@ public final class Calls {
         PageSource source = function.source().apply(query);
         Cells cells = (Cells) rows.table();
         Catalog.requireTrusted(cells, rows.kinds.indexId(source.index()));
+        if (function.counter() != null) {
+            // It leaves half of the reads to its caller.
+            RowCounter counter = new RowCounter(RowCount.LIMIT_MAX / 2, () -> rows.countRead(0));
+            var unused = new PageScan(source, rows.kinds, cells, range, counter).acrossWithoutGaps(rows::countDeleted);
+            return function.counter().apply(counter.count(), query);
+        }
         Optional<String> next = new PageScan(source, rows.kinds, cells, range, rows.filling(entries, range.limit()))
                 .acrossWithoutGaps(rows::countDeleted);
         if (entries.isEmpty()) {

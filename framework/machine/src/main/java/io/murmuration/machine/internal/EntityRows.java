@@ -8,6 +8,7 @@ import io.murmuration.machine.Keys;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.RowCount;
 import io.murmuration.machine.RowPage;
 import io.murmuration.machine.RowRange;
 import io.murmuration.machine.Rows;
@@ -241,25 +242,45 @@ public final class EntityRows implements Rows {
     public <T> RowPage<T> page(RowRange<T> range) {
         return guarded(() -> {
             RangeSpec<T> spec = RangeSpec.of(range);
-            PageSource source = spec.source();
-            Relation table = ownTableOf(source);
+            Relation table = ownTableOf(spec.source());
             String owner = table == null ? null : entity;
-            if (meta == null || cells().isDryRun()) {
-                Catalog.requireTrusted(cells(), kinds.indexId(source.index()));
-            }
             List<Page.Entry<T>> entries = new ArrayList<>();
-            PageSource.Visitor filler = filling(entries, spec.positions().limit());
-            KeyRange positions = meta == null ? spec.checkedPositions(owner) : spec.positions();
-            PageScan scan = new PageScan(source, kinds, cells(), positions, filler);
-            Optional<String> next = table == null
-                    ? scan.acrossWithoutGaps(this::countDeleted)
-                    : scan.within(table, entity, generation(table));
+            Optional<String> next =
+                    scan(spec, table, filling(entries, spec.positions().limit()));
             if (entries.isEmpty()) {
                 countRead(0);
             }
             Page<T> page = new Page<>(entries, next);
             return meta == null ? spec.answerOf(page, owner) : spec.rowsOf(page, owner);
         });
+    }
+
+    @Override
+    public RowCount count(RowRange<?> range, int limit) {
+        return guarded(() -> {
+            // Below that level, every member folds each command, and sizes may differ between them.
+            if (meta != null && !cells().rules().keepsWork()) {
+                throw Refusals.of(
+                        "Rows.count needs feature level 7 in a fold. Upgrade all members, and let them activate it.");
+            }
+            RangeSpec<?> spec = RangeSpec.of(range);
+            RowCounter counter = new RowCounter(limit, () -> countRead(0));
+            var unused = scan(spec, ownTableOf(spec.source()), counter);
+            return counter.count();
+        });
+    }
+
+    /** Scans this entity's part of a table, or without one its partition. */
+    private Optional<String> scan(RangeSpec<?> spec, @Nullable Relation table, PageSource.Visitor visitor) {
+        PageSource source = spec.source();
+        if (meta == null || cells().isDryRun()) {
+            Catalog.requireTrusted(cells(), kinds.indexId(source.index()));
+        }
+        KeyRange positions = meta == null ? spec.checkedPositions(table == null ? null : entity) : spec.positions();
+        PageScan scan = new PageScan(source, kinds, cells(), positions, visitor);
+        return table == null
+                ? scan.acrossWithoutGaps(this::countDeleted)
+                : scan.within(table, entity, generation(table));
     }
 
     /** Counts and collects the items of a page. Within a fold, their sizes must not decide where it ends. */

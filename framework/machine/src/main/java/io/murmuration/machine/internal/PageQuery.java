@@ -4,6 +4,7 @@ import io.murmuration.machine.Entities;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.RowCount;
 import io.murmuration.machine.RowPage;
 import io.murmuration.machine.RowRange;
 import io.murmuration.machine.StateMachine;
@@ -19,12 +20,24 @@ import org.jspecify.annotations.Nullable;
  * @param source selects the kind, table or index
  * @param range selects the positions in it
  * @param answer computes the reply
+ * @param counter if not null, the range is counted instead, and this computes the reply
  */
 public record PageQuery<S, E, Q, R>(
-        Function<? super Q, PageSource> source, Function<? super Q, KeyRange> range, BiFunction<Page<E>, Q, R> answer)
+        Function<? super Q, PageSource> source,
+        Function<? super Q, KeyRange> range,
+        BiFunction<Page<E>, Q, R> answer,
+        @Nullable BiFunction<RowCount, Q, R> counter)
         implements BiFunction<S, Q, R> {
     /** The stored size of a page's entities. A larger entity has a page to itself. */
     public static final int BYTES_MAX = 64 << 10;
+
+    /** The function of a query that reads a page. */
+    public PageQuery(
+            Function<? super Q, PageSource> source,
+            Function<? super Q, KeyRange> range,
+            BiFunction<Page<E>, Q, R> answer) {
+        this(source, range, answer, null);
+    }
 
     /** Implemented by {@link StateMachine#spi}. */
     public interface Source {
@@ -53,7 +66,12 @@ public record PageQuery<S, E, Q, R>(
     }
 
     @Override
+    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     public R apply(S state, Q query) {
+        if (counter != null) {
+            EntityState<?> entities = (EntityState<?>) Objects.requireNonNull(state);
+            return counter.apply(source.apply(query).count(entities, range.apply(query)), query);
+        }
         return answer.apply(page(state, query), query);
     }
 
@@ -63,6 +81,18 @@ public record PageQuery<S, E, Q, R>(
         return state instanceof EntityState<?> entities
                 ? source.apply(query).page(entities, range.apply(query))
                 : ((Entities<E>) Objects.requireNonNull(state)).page(range.apply(query));
+    }
+
+    /** The function of a query that counts rows. */
+    public static <S, Q, R> PageQuery<S, Object, Q, R> ofCount(
+            Function<? super Q, ? extends RowRange<?>> range, BiFunction<RowCount, Q, R> answer) {
+        return new PageQuery<S, Object, Q, R>(
+                query -> RangeSpec.of(range.apply(query)).source(),
+                query -> RangeSpec.of(range.apply(query)).checkedPositions(null),
+                (page, query) -> {
+                    throw new IllegalStateException("A count reads no page.");
+                },
+                answer);
     }
 
     /** The function of a query that reads rows. */

@@ -192,6 +192,9 @@ final class PageScan {
     }
 
     private Cell rowOf(IndexSpec<?, ?> index, Cell entry, byte[] key) {
+        if (visitor instanceof RowCounter) {
+            return entry;
+        }
         Cell row = cells.cell(key);
         Object value = row.exists() ? row.value() : null;
         if (value == null

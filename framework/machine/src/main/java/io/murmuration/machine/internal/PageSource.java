@@ -2,6 +2,7 @@ package io.murmuration.machine.internal;
 
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Page;
+import io.murmuration.machine.RowCount;
 import io.murmuration.machine.internal.Cells.Cell;
 import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
@@ -56,6 +57,21 @@ public record PageSource(String kind, String table, String index, String from, S
     /** Visits the items of all entities in a range. Returns the position at which it has stopped early, if it has. */
     public Optional<String> scan(EntityState<?> state, KeyRange range, Visitor visitor) {
         return new PageScan(this, Kinds.of(state.schema()), (Cells) state.table(), range, visitor).acrossEntities();
+    }
+
+    /** Counts the items of all entities in a range, whatever its limit. */
+    public RowCount count(EntityState<?> state, KeyRange range) {
+        Kinds kinds = Kinds.of(state.schema());
+        Cells cells = (Cells) state.table();
+        Catalog.requireTrusted(cells, kinds.indexId(index));
+        RowCounter counter = new RowCounter(RowCount.LIMIT_MAX, () -> {});
+        int[] deleted = {0};
+        var unused = new PageScan(this, kinds, cells, range, counter).acrossWithoutGaps(marker -> {
+            if (++deleted[0] > RowCount.LIMIT_MAX) {
+                throw IndexNotReady.unswept();
+            }
+        });
+        return counter.count();
     }
 
     /** Reads a page from all entities. */

@@ -84,8 +84,11 @@ public record ManagedState(
         return HASHED + HexFormat.of().formatHex(new Digest().text(key).finish());
     }
 
-    /** Why a due timer does not fire. */
+    /** Why a tick does not fire a timer. */
     public sealed interface Hold {}
+
+    /** The timer is due at a wall-clock time. Once that has come, any other hold makes it an ordinary due timer. */
+    public record OnClock() implements Hold {}
 
     /**
      * The timer would emit an effect for which the backlog has no room, or has met another temporary cause.
@@ -110,9 +113,9 @@ public record ManagedState(
     /**
      * A pending timer.
      *
-     * @param dueMillis the elapsed log time from which it may fire
+     * @param dueMillis the elapsed log time from which it may fire or, {@link OnClock}, the milliseconds since 1970
      * @param sequence orders timers that are due together; local to a replica unless the timer is a row
-     * @param hold why it does not fire although it is due, or null
+     * @param hold why a tick does not fire it, or null
      */
     public record Timer(
             String key,
@@ -129,6 +132,15 @@ public record ManagedState(
         /** Creates a timer that fires when it is due. */
         public Timer(String key, long dueMillis, long sequence, Encoded command) {
             this(key, dueMillis, sequence, command, null);
+        }
+
+        public boolean isOnClock() {
+            return hold instanceof OnClock;
+        }
+
+        /** The time until it is due, at an elapsed log time and a wall-clock time. Negative if it is late. */
+        public long dueInMillis(long elapsedMillis, long clockMillis) {
+            return dueMillis - (isOnClock() ? clockMillis : elapsedMillis);
         }
 
         /** Like {@link ManagedState#nameOf}, for a timer's key. No two keys have the same id. */

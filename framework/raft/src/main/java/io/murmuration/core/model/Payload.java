@@ -64,6 +64,15 @@ public sealed interface Payload {
      * @param queue the {@linkplain ManagedState#nameOf name} of that key
      */
     record Resume(String queue) implements Payload {
+        /** Fires the earliest timer that is {@link ManagedState.OnClock}, if it is due. No effect key has this name. */
+        public static Resume onClock() {
+            return new Resume("");
+        }
+
+        public boolean isOnClock() {
+            return queue.isEmpty();
+        }
+
         @Override
         public int size() {
             return SMALL + 3 * queue.length();

@@ -11,6 +11,7 @@ import java.util.List;
 final class ManagedStateFormat {
     private static final int PARKED = 1;
     private static final int SET_ASIDE = 2;
+    private static final int ON_CLOCK = 3;
 
     private ManagedStateFormat() {}
 
@@ -179,9 +180,11 @@ final class ManagedStateFormat {
         if (hold instanceof ManagedState.Parked parked) {
             out.octet(PARKED);
             out.repeated(parked.queue());
-        } else {
+        } else if (hold instanceof ManagedState.SetAside aside) {
             out.octet(SET_ASIDE);
-            out.repeated(((ManagedState.SetAside) hold).why());
+            out.repeated(aside.why());
+        } else {
+            out.octet(ON_CLOCK);
         }
     }
 
@@ -190,6 +193,7 @@ final class ManagedStateFormat {
         return switch (kind) {
             case PARKED -> new ManagedState.Parked(in.repeated());
             case SET_ASIDE -> new ManagedState.SetAside(in.repeated());
+            case ON_CLOCK -> new ManagedState.OnClock();
             default -> throw new MalformedException("The reason " + kind + " for holding a timer is unknown.");
         };
     }

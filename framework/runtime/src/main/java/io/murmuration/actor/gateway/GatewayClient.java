@@ -9,8 +9,8 @@ import io.murmuration.core.apply.entities.RowCodec;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.data.DataAccess;
-import io.murmuration.data.EntityQuery;
 import io.murmuration.data.HoldAccess;
+import io.murmuration.data.OperatorQuery;
 import io.murmuration.data.Purge;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
@@ -313,11 +313,11 @@ public sealed class GatewayClient implements GroupClient, HoldAccess, DataAccess
     }
 
     @Override
-    public CompletionStage<byte[]> inspect(int shard, EntityQuery query, Duration timeout) {
-        EntityLookup lookup = new EntityLookup(query, submitter.codec(), Integer.MAX_VALUE);
+    public CompletionStage<byte[]> inspect(int shard, OperatorQuery query, Duration timeout) {
+        OperatorLookup lookup = new OperatorLookup(query, submitter.codec(), Integer.MAX_VALUE);
         return submitter
                 .<IndexedReply>call(
                         timeout, call -> submitter.requestFor(lookup, this instanceof GatewayReplica<?>, call))
-                .thenApply(EntityLookup::jsonOf);
+                .thenApply(lookup::jsonOf);
     }
 }

@@ -169,7 +169,7 @@ record PendingPages(String group, StateMachine<?> machine, Codec codec) {
                 ManagedState.Timer.idOf(timer.key()),
                 shortened(timer.key()),
                 timer.command().manifest(),
-                Duration.ofMillis(timer.dueMillis() - pending.elapsedMillis()),
+                Duration.ofMillis(timer.dueInMillis(pending.elapsedMillis(), pending.wallClockMillis())),
                 state,
                 waitsFor,
                 error);

@@ -16,7 +16,7 @@ import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.request.KeyedCommand;
-import io.murmuration.data.EntityQuery;
+import io.murmuration.data.OperatorQuery;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.ApplicationErrors;
 import java.util.Locale;
@@ -182,8 +182,9 @@ final class RemoteQueryHandler {
         if (HoldLookup.isOne(query)) {
             return new HoldLookup();
         }
-        if (EntityQuery.isOne(query)) {
-            return new EntityLookup(EntityQuery.of(query), codec, replyBytesMax);
+        OperatorQuery ofOperator = OperatorQuery.of(query);
+        if (ofOperator != null) {
+            return new OperatorLookup(ofOperator, codec, replyBytesMax);
         }
         Query<?> decoded = decode(query);
         return context -> captured(context.index(), evaluator.answer(context, decoded), decoded);

@@ -157,13 +157,15 @@ final class ResultComparison {
     }
 
     private boolean same(Prepared logged, Prepared folded) {
-        return delayMillis(logged) == delayMillis(folded) && values.sameAction(logged.value(), folded.value());
+        return timeOf(logged).equals(timeOf(folded)) && values.sameAction(logged.value(), folded.value());
     }
 
-    private static long delayMillis(Prepared prepared) {
+    /** The instant or the delay of a timer. */
+    private static Object timeOf(Prepared prepared) {
         return prepared.action() instanceof Action.Schedule timer
-                ? timer.delay().plusNanos(999_999).toMillis()
-                : 0;
+                ? Objects.requireNonNullElse(
+                        timer.at(), timer.delay().plusNanos(999_999).toMillis())
+                : 0L;
     }
 
     long compared() {

@@ -4,6 +4,7 @@ import static io.murmuration.actor.status.FollowerExplainer.seconds;
 
 import io.murmuration.Finding;
 import io.murmuration.Finding.Kind;
+import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.apply.leader.TimerHold;
 import io.murmuration.core.log.LogView;
@@ -12,6 +13,8 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.internal.HeldWork;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -115,6 +118,9 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
     List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
         LogView.Leading leading = log.leading();
+        if (view.clocks().aheadMillis() > LogTime.AHEAD_MILLIS_REPORTED) {
+            findings.add(new Finding(Kind.CLOCK_WAS_AHEAD, null, clockWasAhead()));
+        }
         if (log.members().featureLevel() < FeatureLevel.MANAGED_STATE) {
             boolean lasts =
                     hasSettled() || (leading != null && !leading.holdingBack().isEmpty());
@@ -137,7 +143,9 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
             findings.add(new Finding(Kind.KEYS_FULL, null, keysFull(view.keyLimit())));
         }
         // Only the leader's clock decides when a timer is due.
-        if (leading != null && hasSettled() && isLong(view.overdueMillis())) {
+        if (leading != null && view.clocks().tooLateAtMillis() != 0) {
+            findings.add(new Finding(Kind.TIMERS_TOO_LATE, null, tooLate()));
+        } else if (leading != null && hasSettled() && isLong(view.overdueMillis())) {
             findings.add(new Finding(Kind.TIMERS_OVERDUE, null, overdue()));
         } else if (!causes().isEmpty()) {
             findings.add(new Finding(Kind.TIMERS_OVERDUE, null, awaiting()));
@@ -316,6 +324,27 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
     private String awaiting() {
         return "Timers wait for " + Printable.of(causes(), TEXT_CHARS_MAX) + ". They fire by themselves when that is"
                 + " available. The log of the leader, " + leader + ", has the details.";
+    }
+
+    private String clockWasAhead() {
+        return "Meta#time is " + days(view.clocks().aheadMillis())
+                + " ahead of the leader's clock, and stands still until"
+                + " that has caught up. So do the times of events and effects. Check the clock of the leader, " + leader
+                + ". If it is right, an earlier one was ahead. Timers and Meta#clock already follow the right one, so use"
+                + " that in folds. To reset Meta#time, export the data, and run \"murmuration import --reset-time\".";
+    }
+
+    private String tooLate() {
+        return "No timer with a wall-clock time fires, because the earliest is late by " + days(view.overdueMillis())
+                + ". The clock of the leader, " + leader + ", shows "
+                + Instant.ofEpochMilli(view.clocks().tooLateAtMillis()).truncatedTo(ChronoUnit.SECONDS)
+                + ". If that is wrong, correct it, and they fire at their times. If it is right, run "
+                + Remedy.release(HeldWork.TIMERS.word()) + ", or for all shards of a service name that instead.";
+    }
+
+    private static String days(long millis) {
+        long days = TimeUnit.MILLISECONDS.toDays(millis);
+        return days < 2 ? time(millis) : String.format(Locale.ROOT, "%,d days", days);
     }
 
     private String overdue() {

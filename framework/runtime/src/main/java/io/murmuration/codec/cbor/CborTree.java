@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -75,6 +76,13 @@ public final class CborTree {
         return in.hasToken(JsonToken.START_OBJECT)
                 || in.hasToken(JsonToken.FIELD_NAME)
                 || in.hasToken(JsonToken.END_OBJECT);
+    }
+
+    /** Reads a whole value, with its escapes undone. */
+    public static JsonNode read(CBORFactory factory, byte[] bytes) throws IOException {
+        try (JsonParser in = factory.createParser(bytes)) {
+            return in.nextToken() == null ? NODES.missingNode() : read(in);
+        }
     }
 
     /** Reads the value at the current token. */

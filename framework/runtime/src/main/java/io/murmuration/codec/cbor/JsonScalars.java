@@ -190,7 +190,12 @@ public final class JsonScalars extends BeanDeserializerModifier {
             Parser parser = Objects.requireNonNull(PARSERS.get(type));
             String text = in.getText();
             try {
-                return parser.function().apply(type == String.class ? text : text.strip());
+                boolean isTime = type.getPackageName().equals(Instant.class.getPackageName());
+                return parser.function()
+                        .apply(
+                                type == String.class
+                                        ? text
+                                        : isTime ? CellText.withIsoDate(text.strip()) : text.strip());
             } catch (BadValue | IllegalArgumentException | DateTimeException invalid) {
                 String problem = invalid instanceof BadValue
                         ? invalid.getMessage()

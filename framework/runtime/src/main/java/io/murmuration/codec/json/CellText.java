@@ -2,11 +2,15 @@ package io.murmuration.codec.json;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Month;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Reads the numbers and other scalars of a file, as databases and spreadsheets write them. It throws {@link BadValue}.
@@ -17,11 +21,56 @@ public final class CellText {
     private static final Pattern THOUSANDS = Pattern.compile("[+-]?[1-9][0-9]{0,2}\\.[0-9]{3}");
     private static final Pattern FIXED_PLACES = Pattern.compile(".*\\.[0-9]{2,}");
 
+    private static final List<Pattern> DATES = Stream.of(
+                    "(?<year>\\d{4})(?<mark>[-/.])(?<month>\\d\\d?)\\k<mark>(?<day>\\d\\d?)",
+                    "(?<day>\\d\\d?)(?:st|nd|rd|th|\\.)?[-/ ](?<month>[A-Za-z]{3,9})[.,]?[-/ ](?<year>\\d{4})",
+                    "(?<month>[A-Za-z]{3,9})\\.? (?<day>\\d\\d?)(?:st|nd|rd|th)?,? (?<year>\\d{4})")
+            .map(form -> Pattern.compile(form + "(?=$|[T, ])"))
+            .toList();
+
     private static final int DOUBLE_PRECISION_BITS = 53;
 
     private CellText() {}
 
-    public static BigDecimal decimal(String text) {
+    /** Replaces the minus sign of word processors. */
+    public static String withHyphen(String number) {
+        return number.replace('\u2212', '-');
+    }
+
+    /**
+     * Rewrites a date at the start of a text in ISO 8601, if its year comes first or its month has an English name. Any
+     * other text stays as it is.
+     */
+    public static String withIsoDate(String text) {
+        for (Pattern form : DATES) {
+            Matcher date = form.matcher(text);
+            int month = date.lookingAt() ? monthOf(date.group("month")) : 0;
+            if (month > 0) {
+                return String.format(
+                                Locale.ROOT,
+                                "%s-%02d-%02d",
+                                date.group("year"),
+                                month,
+                                Integer.parseInt(date.group("day")))
+                        + text.substring(date.end()).replaceFirst("^, ", " ");
+            }
+        }
+        return text;
+    }
+
+    private static int monthOf(String text) {
+        String name = text.toUpperCase(Locale.ROOT);
+        return Character.isDigit(name.charAt(0))
+                ? Integer.parseInt(name)
+                : Stream.of(Month.values())
+                        .filter(month -> month.name().startsWith(name))
+                        .mapToInt(Month::getValue)
+                        .findAny()
+                        .orElse(0);
+    }
+
+    public static BigDecimal decimal(String given) {
+        String text = withHyphen(given);
         if (!DECIMAL.matcher(text).matches()) {
             throw new BadValue(
                     "is not a number. Write digits with at most a decimal point, and no unit or thousands separator.");
@@ -29,7 +78,8 @@ public final class CellText {
         return new BigDecimal(text);
     }
 
-    public static BigInteger whole(String text) {
+    public static BigInteger whole(String given) {
+        String text = withHyphen(given);
         BigDecimal number = decimal(text);
         BigInteger whole = number.toBigInteger();
         if ((number.scale() == 0 && text.indexOf('.') < 0) || number.signum() == 0) {
@@ -56,7 +106,8 @@ public final class CellText {
     }
 
     /** Reads a float or a double with its parser. */
-    public static Number floating(String text, Function<String, Number> parser) {
+    public static Number floating(String given, Function<String, Number> parser) {
+        String text = withHyphen(given);
         if (text.equals("NaN") || text.equals("Infinity") || text.equals("-Infinity")) {
             return parser.apply(text);
         }
@@ -84,6 +135,6 @@ public final class CellText {
     }
 
     public static boolean mayHaveThousands(String text) {
-        return THOUSANDS.matcher(text).matches();
+        return THOUSANDS.matcher(withHyphen(text)).matches();
     }
 }

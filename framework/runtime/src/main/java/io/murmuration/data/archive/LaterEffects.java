@@ -248,12 +248,7 @@ public final class LaterEffects {
             pending.put(
                     change.meta().index(), new Emitted(applying.emitter(), applying.root(), applying.cause(), emitted));
         }
-        origins.folded(
-                applying.root(),
-                firing,
-                change.actions(),
-                key -> RowTimers.in(before, key),
-                state.time().elapsedMillis());
+        origins.folded(applying.root(), firing, change.actions(), key -> RowTimers.in(before, key), state.time());
         if (applying.emitter() == Emitter.COMMAND && !(change.reply() instanceof Reply.Declined)) {
             listener.command();
         }
@@ -332,23 +327,10 @@ public final class LaterEffects {
 
     /** Visits the application's timers that could fire within a time after the log's end. */
     public void dueWithin(long millis, Consumer<ManagedState.Timer> visitor) {
-        RowTimers timers = (RowTimers) state.managed().timers;
-        long due = 0;
-        long after = -1;
-        for (boolean more = true; more; ) {
-            RowPage<ManagedState.Timer> page = timers.page(due, after, PAGE);
-            for (RowPage.Item<ManagedState.Timer> item : page.items()) {
-                ManagedState.Timer timer = item.value();
-                due = timer.dueMillis();
-                after = item.sequence();
-                if (due - state.time().elapsedMillis() > millis) {
-                    return;
-                }
-                if (!timer.key().startsWith("//") && !(timer.hold() instanceof ManagedState.SetAside)) {
-                    visitor.accept(timer);
-                }
+        ((RowTimers) state.managed().timers).dueWithin(millis, state.time(), timer -> {
+            if (!timer.key().startsWith("//")) {
+                visitor.accept(timer);
             }
-            more = page.more();
-        }
+        });
     }
 }

@@ -1,5 +1,6 @@
 package io.murmuration.data.archive;
 
+import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.rows.ListedOutcome;
 import io.murmuration.core.model.ManagedState;
@@ -86,7 +87,8 @@ public final class Origins {
             @Nullable String fired,
             List<ManagedTables.Prepared> actions,
             Function<String, ManagedState.@Nullable Timer> before,
-            long nowMillis) {
+            LogTime now) {
+        long nowMillis = now.elapsedMillis();
         if (fired != null) {
             timers.remove(ListedOutcome.ofTimer(fired));
         }
@@ -98,7 +100,9 @@ public final class Origins {
             UUID hash = ListedOutcome.ofTimer(key);
             Tracked known = timers.get(hash);
             ManagedState.Timer pending = known != null || key.equals(fired) ? null : before.apply(key);
-            Tracked former = pending == null ? known : new Tracked(ofTimer(key), pending.dueMillis());
+            Tracked former = pending == null
+                    ? known
+                    : new Tracked(ofTimer(key), nowMillis + pending.dueInMillis(nowMillis, now.clockMillis()));
             boolean isCallers = former != null && former.root().equals(Root.CALLER);
             if (root.equals(initial)) {
                 timers.remove(hash);

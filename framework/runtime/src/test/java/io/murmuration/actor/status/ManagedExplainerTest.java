@@ -42,6 +42,8 @@ final class ManagedExplainerTest {
     private Set<HeldWork> held = Set.of();
     private Set<HeldWork> stored = Set.of();
 
+    private ManagedView.Clocks clocks = ManagedView.Clocks.FINE;
+
     /** The Machine has two timers, and three effects of which the oldest was emitted an hour ago. */
     private Explanation explained() {
         ManagedView.Delivering delivering = new ManagedView.Delivering(1, 9, 7, failing == null ? 0 : 1, failing);
@@ -67,7 +69,8 @@ final class ManagedExplainerTest {
                 blocked,
                 keyLimit,
                 held,
-                stored);
+                stored,
+                clocks);
         LogView log = situation.replies().log();
         LogView changed = new LogView(
                 log.last(),
@@ -98,6 +101,23 @@ final class ManagedExplainerTest {
         copyingMillis = Situation.T.toMillis() - 1;
 
         assertThat(explained().findings()).isEmpty();
+    }
+
+    @Test
+    void reportsATimeThatIsMoreThanAMinuteAheadOfTheClock() {
+        clocks = new ManagedView.Clocks(60_000, 0);
+        assertThat(explained().findings()).isEmpty();
+
+        clocks = new ManagedView.Clocks(365 * 24 * HOUR, 0);
+        assertThat(only(Kind.CLOCK_WAS_AHEAD)).contains("365 days ahead", "Meta#clock", "import --reset-time");
+    }
+
+    @Test
+    void timersThatAreImplausiblyLateAreNotCalledOverdue() {
+        overdueMillis = 365 * 24 * HOUR;
+        clocks = new ManagedView.Clocks(0, 1_893_456_000_000L);
+
+        assertThat(only(Kind.TIMERS_TOO_LATE)).contains("late by 365 days", "2030-01-01T00:00:00Z", "release timers");
     }
 
     @Test

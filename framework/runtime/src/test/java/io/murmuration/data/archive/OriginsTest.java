@@ -2,6 +2,7 @@ package io.murmuration.data.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
@@ -29,7 +30,8 @@ class OriginsTest {
     private void fold(Root root, String fired, Action action, boolean existed) {
         ManagedState.Timer timer =
                 existed ? new ManagedState.Timer("t", dueMillis, 0, new Encoded(1, "", new byte[0]), null) : null;
-        origins.folded(root, fired, List.of(new ManagedTables.Prepared(action, null, 0, null)), key -> timer, 0);
+        origins.folded(
+                root, fired, List.of(new ManagedTables.Prepared(action, null, 0, null)), key -> timer, LogTime.START);
     }
 
     @Test

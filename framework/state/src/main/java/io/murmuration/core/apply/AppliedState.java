@@ -25,6 +25,7 @@ import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.PendingUpgrade;
 import io.murmuration.machine.spi.EntityState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -47,6 +48,7 @@ public final class AppliedState<S> {
     private final KeptChanges kept = new KeptChanges(this);
     private final Expiry expiry = new Expiry(this);
     private final EntryCounts counts = new EntryCounts();
+    private final List<KeySample> samples = new ArrayList<>(0);
     private final Evaluator<S> evaluator;
     private final EntryApplier applier;
     private final @Nullable ReplicaSchema schema;
@@ -101,6 +103,9 @@ public final class AppliedState<S> {
      */
     public void fold(Entry entry, @Nullable ReplyBatcher answers) {
         PreparedEntry next = PreparedEntry.of(entry, this);
+        if (!samples.isEmpty()) {
+            samples.removeIf(sample -> !sample.add(next));
+        }
         Change known = kept.take(entry.id());
         if (storesUnmarkedValues(next)) {
             origins.stored(next.index(), ResultOrigins.UNKNOWN);
@@ -304,6 +309,7 @@ public final class AppliedState<S> {
         replaceState(RowTable.encoding(image.state(), blueprint.codec()));
         applied = image.last();
         kept.take(applied);
+        samples.clear();
         time = image.time();
         if (schema != null) {
             schema.restored(applied.index(), image.managed().version());
@@ -499,6 +505,11 @@ public final class AppliedState<S> {
 
     public EntryCounts counts() {
         return counts;
+    }
+
+    /** The samples that operators are taking on this replica. A read may add and remove them. */
+    public List<KeySample> samples() {
+        return samples;
     }
 
     public Expiry expiry() {

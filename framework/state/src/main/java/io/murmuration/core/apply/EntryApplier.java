@@ -171,7 +171,7 @@ public final class EntryApplier {
         ManagedState.Hold hold = next.hold();
         Reply.Aborted aborted = next.aborted();
         if (timer != null && hold != null) {
-            managed.hold(timer, hold);
+            managed.hold(timer, hold, next.time());
         } else if (timer != null) {
             managed.timers.cancel(timer.key());
             if (aborted != null && aborted.cause() == Cause.BACKLOG_FULL) {

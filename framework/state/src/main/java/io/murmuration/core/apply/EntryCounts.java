@@ -8,6 +8,7 @@ import java.util.Objects;
 /** Counts what one instance of a state has applied, including replayed entries. Not replicated, and not thread-safe. */
 public final class EntryCounts {
     private long ticks;
+    private long clockTicks;
     private long resumes;
     private long unusedResumes;
     private long fired;
@@ -27,6 +28,8 @@ public final class EntryCounts {
         fired += timer != null && folded ? 1 : 0;
         if (payload instanceof Payload.Tick) {
             ticks++;
+        } else if (payload instanceof Payload.Resume resume && resume.isOnClock()) {
+            clockTicks++;
         } else if (payload instanceof Payload.Resume) {
             resumes++;
             unusedResumes += timer == null || Objects.equals(next.hold(), timer.hold()) ? 1 : 0;
@@ -37,7 +40,12 @@ public final class EntryCounts {
         return ticks;
     }
 
-    /** The {@link Payload.Resume} entries. */
+    /** The entries that are {@link Payload.Resume#onClock}. */
+    public long clockTicks() {
+        return clockTicks;
+    }
+
+    /** The other {@link Payload.Resume} entries. */
     public long resumes() {
         return resumes;
     }

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -118,7 +119,12 @@ public final class Evaluator<S> {
         List<ManagedTables.Prepared> actions;
         ReplyEncoder.CommandResult outcome;
         try {
-            actions = ManagedTables.prepare(result.actions(), emitters, codec, chain, meterFor(next));
+            actions = ManagedTables.prepare(
+                    state.managed().timed(result.actions(), next.time(), state.rules()),
+                    emitters,
+                    codec,
+                    chain,
+                    meterFor(next));
             outcome = replies.outcome(command, result, chain);
         } catch (Throwable thrown) {
             throw failure(command, meta, thrown);
@@ -134,6 +140,38 @@ public final class Evaluator<S> {
                 null,
                 0,
                 rules.refusal());
+    }
+
+    /**
+     * Returns what a caller's command would do to a state of entities as the next entry, without the leader's
+     * admission.
+     *
+     * @throws FoldFailed if it cannot be decoded, or its fold throws
+     */
+    public Applied<S, ?> preview(Encoded encoded, String caller, long millis) {
+        LogTime now = state.time().at(millis);
+        Meta meta = new Meta(
+                state.applied().index() + 1,
+                state.applied().term(),
+                Instant.ofEpochMilli(now.millis()),
+                Duration.ofMillis(now.elapsedMillis()),
+                groupId,
+                state.managed().version,
+                now.clockMillis(),
+                Optional.of(caller),
+                0);
+        Command<?> command = decode(encoded, meta);
+        S shared = state.state();
+        // Its own rules keep the replica's caches from learning of changes that never happen.
+        RowTable table = Objects.requireNonNull(RowTable.of(shared))
+                .under(state.foldRules().onReplica(state.foldRules().mismatched()))
+                .guardedBy(new RowTable.Guard(key -> {}, relation -> {}, warning -> {}));
+        try {
+            S before = table.placedIn(hasMutableWrappers(shared) ? withCopiedWrappers(shared) : shared);
+            return machine.spi().unobserved().apply(before, command, meta);
+        } catch (Throwable thrown) {
+            throw failure(command, meta, thrown);
+        }
     }
 
     /** The command of a machine version is exempt, because all others would wait for it. */

@@ -131,6 +131,11 @@ public record LevelRules(int level, boolean standalone) {
         return level >= FeatureLevel.BOUNDED_REPLIES;
     }
 
+    /** Whether a timer can be due at a wall-clock time. */
+    public boolean timesByClock() {
+        return level >= FeatureLevel.BOUNDED_REPLIES;
+    }
+
     FoldRules ofFolds() {
         return new FoldRules(foldsAt(FeatureLevel.CHECKED_REPLAY), true, foldsAt(FeatureLevel.LOGGED_RESULTS));
     }

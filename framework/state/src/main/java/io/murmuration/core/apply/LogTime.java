@@ -22,6 +22,12 @@ public record LogTime(long millis, long elapsedMillis, long clockMillis) {
      */
     public static final long STEP_MILLIS_MAX = 10_000;
 
+    /** From this difference between the highest timestamp and the clock, operators are told that a clock was wrong. */
+    public static final long AHEAD_MILLIS_REPORTED = 60_000;
+
+    /** A clock that makes a timer later than this is more likely wrong than the outage was that long. */
+    public static final long LATE_MILLIS_MAX = 7 * 24 * 3_600_000L;
+
     /** The time before the first entry. The first timestamp sets the origin and does not count as a step. */
     public static final LogTime START = new LogTime(0, 0);
 

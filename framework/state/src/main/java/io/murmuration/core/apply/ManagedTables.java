@@ -23,6 +23,8 @@ import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.machine.internal.Calls;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.RequestOrAnswer;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -50,6 +52,12 @@ public final class ManagedTables {
      * loaded, it is that snapshot's time. Only the leader's admission may use it.
      */
     public long retriedUntilMillis = Long.MIN_VALUE;
+
+    /**
+     * The clock at an operator's latest release of timers. It is not replicated, so loading a snapshot forgets it. Only
+     * the leader's schedule may use it.
+     */
+    public long releasedAtMillis;
 
     /**
      * What each partition has set aside in the reserve under this node's leadership, if any has. It is not replicated,
@@ -135,6 +143,31 @@ public final class ManagedTables {
         }
     }
 
+    /** Whether the earliest timer with a wall-clock time is so late that the clock may be wrong. */
+    public boolean hasImplausibleTimer(long clockMillis) {
+        ManagedState.Timer first = timers.firstOnClock();
+        return first != null && clockMillis - first.dueMillis() > LogTime.LATE_MILLIS_MAX;
+    }
+
+    /**
+     * Gives each timer with a wall-clock time its delay from now. Below feature level 8, it has only that delay. So has
+     * one that is due, unless the clock is in doubt.
+     */
+    List<Action> timed(List<Action> actions, LogTime now, LevelRules rules) {
+        List<Action> timed = null;
+        for (int at = 0; at < actions.size(); at++) {
+            if (actions.get(at) instanceof Action.Schedule timer && timer.at() != null) {
+                long delay = timer.at().toEpochMilli() - now.clockMillis();
+                Instant kept = rules.timesByClock() && (delay > 0 || hasImplausibleTimer(now.clockMillis()))
+                        ? timer.at()
+                        : null;
+                timed = timed == null ? new ArrayList<>(actions) : timed;
+                timed.set(at, new Action.Schedule(timer.key(), Duration.ofMillis(delay), timer.command(), kept));
+            }
+        }
+        return timed == null ? actions : timed;
+    }
+
     /**
      * Encodes a fold's actions, with digests for any chain. Changes nothing, and throws if a value cannot be encoded.
      */
@@ -198,8 +231,12 @@ public final class ManagedTables {
         return action instanceof Action.Emit emit ? emit.effect() : null;
     }
 
-    void hold(ManagedState.Timer timer, ManagedState.Hold hold) {
-        timers.hold(timer, hold);
+    void hold(ManagedState.Timer timer, ManagedState.Hold hold, LogTime now) {
+        if (timer.isOnClock()) {
+            timers.schedule(timer.key(), now.elapsedMillis(), timer.command(), hold);
+        } else {
+            timers.hold(timer, hold);
+        }
         if (mayResume != null && hold instanceof ManagedState.Parked parked) {
             mayResume.accept(parked.queue());
         }
@@ -225,9 +262,12 @@ public final class ManagedTables {
                 timers.cancel(key);
                 chain.addAction(key, OutcomeChain.CANCELLED, 0);
             } else if (each.action() instanceof Action.Schedule timer) {
-                long due = meta.elapsed().toMillis()
-                        + timer.delay().plusNanos(999_999).toMillis();
-                timers.schedule(key, due, value);
+                Instant instant = timer.at();
+                long due = instant != null
+                        ? instant.toEpochMilli()
+                        : meta.elapsed().toMillis()
+                                + timer.delay().plusNanos(999_999).toMillis();
+                timers.schedule(key, due, value, instant == null ? null : new ManagedState.OnClock());
                 chain.addAction(key, due, each.digest());
             } else if (each.action() instanceof Action.Publish) {
                 if (feed != null) {

@@ -84,11 +84,15 @@ public record PreparedEntry(
     }
 
     private static ManagedState.@Nullable Timer timerOf(Payload payload, LogTime now, Timers timers) {
-        if (payload instanceof Payload.Resume resume) {
+        ManagedState.Timer timer;
+        if (!(payload instanceof Payload.Resume resume)) {
+            timer = payload instanceof Payload.Tick ? timers.first() : null;
+        } else if (resume.isOnClock()) {
+            timer = timers.firstOnClock();
+        } else {
             return timers.firstIn(resume.queue());
         }
-        ManagedState.Timer timer = payload instanceof Payload.Tick ? timers.first() : null;
-        return timer == null || timer.dueMillis() > now.elapsedMillis() ? null : timer;
+        return timer == null || timer.dueInMillis(now.elapsedMillis(), now.clockMillis()) > 0 ? null : timer;
     }
 
     public long index() {

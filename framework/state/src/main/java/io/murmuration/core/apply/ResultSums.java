@@ -69,7 +69,11 @@ final class ResultSums {
             long position = mix(mix(0, index), -1L - at);
             long key = mix(position, action.key().hashCode());
             if (action instanceof Action.Schedule timer) {
-                decisions += mix(key, timer.delay().toMillis());
+                decisions += mix(
+                        key,
+                        timer.at() == null
+                                ? timer.delay().toMillis()
+                                : timer.at().toEpochMilli());
                 add(digests.ofAction(timer.command()), position, timer.command());
             } else if (action instanceof Action.Publish published) {
                 decisions += mix(key, OutcomeChain.PUBLISHED);

@@ -23,7 +23,7 @@ final class SystemCommands {
             case PURGE -> state.expiry().purge(now);
             case REBUILD_INDEX -> SchemaEntries.rebuild(intervention.target(), state, next);
             case HOLD -> tables.hold.change(true, intervention.target(), next.index());
-            case RELEASE -> tables.hold.change(false, intervention.target(), next.index());
+            case RELEASE -> release(intervention.target(), tables, next);
             case STORE_OUTCOMES -> OutcomeEntries.store(intervention.target(), state, now);
             case COMPLETE_EFFECT -> OutcomeEntries.complete(intervention.target(), tables, next);
             case DELIVER_EFFECTS -> OutcomeEntries.decideAll(Verdict.DELIVER, tables, next);
@@ -33,6 +33,14 @@ final class SystemCommands {
             case RETRY_EFFECT -> effect(intervention.target(), false, tables, now);
             case DISCARD_EFFECT -> effect(intervention.target(), true, tables, now);
         };
+    }
+
+    private static Reply release(String words, ManagedTables tables, PreparedEntry next) {
+        Reply reply = tables.hold.change(false, words, next.index());
+        if (reply instanceof Reply.Replied && HeldWork.parse(words).contains(HeldWork.TIMERS)) {
+            tables.releasedAtMillis = next.time().clockMillis();
+        }
+        return reply;
     }
 
     private static Reply projection(String change, AppliedState<?> state, PreparedEntry next) {
@@ -81,7 +89,7 @@ final class SystemCommands {
             return new Reply.Declined("The timer is parked. It fires when what it waits for is available.");
         } else {
             return new Reply.Declined(
-                    timer.hold() == null
+                    timer.hold() == null || timer.isOnClock()
                             ? "The timer is not set aside. It fires when it is due."
                             : "The timer is parked. It fires when the backlog has room for its effects.");
         }

@@ -236,6 +236,12 @@ public final class ManagedChecker {
         return timer == null ? Long.MAX_VALUE : timer.dueMillis();
     }
 
+    /** The same for the timers with a wall-clock time, in milliseconds since 1970. */
+    public long nextDueOnClock(SimNode node) {
+        ManagedModel.Timer timer = Objects.requireNonNull(logOf(node)).model.nextTimer(ManagedModel.CLOCK);
+        return timer == null ? Long.MAX_VALUE : timer.dueMillis();
+    }
+
     /** Counts the timers that are set aside, with or without those whose folds have failed. */
     public long setAside(SimNode node, boolean withFailed) {
         ManagedLog log = Objects.requireNonNull(logOf(node));
@@ -250,7 +256,8 @@ public final class ManagedChecker {
         ManagedModel model = Objects.requireNonNull(logOf(node)).model;
         return model.timers().stream()
                 .map(ManagedModel.Timer::waitsFor)
-                .filter(queue -> queue != null && !queue.equals(ManagedModel.OPERATOR))
+                .filter(queue ->
+                        queue != null && !queue.equals(ManagedModel.OPERATOR) && !queue.equals(ManagedModel.CLOCK))
                 .filter(queue -> model.backlog(queue) == 0 && model.backlog() < backlogMax)
                 .count();
     }

@@ -46,6 +46,7 @@ import io.murmuration.testkit.sim.model.SimCodec;
 import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.model.States;
 import io.murmuration.testkit.sim.node.EventFormatter;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,6 +66,8 @@ import org.jspecify.annotations.Nullable;
 final class ManagedLog {
     private static final long POSTPONE_MILLIS = 5_000;
     private static final long PROBE_MILLIS = 1_000;
+    private static final long DAY_MILLIS = 24 * 3_600_000L;
+    private static final long LATE_MILLIS_MAX = 7 * DAY_MILLIS;
     private static final int ERASED_TIMERS_MAX = 256;
 
     final ManagedModel model;
@@ -91,6 +94,11 @@ final class ManagedLog {
     /** By queue, from when the leader may again try a timer whose cause has not ended. */
     private final Map<String, Long> nextProbes = new HashMap<>();
 
+    /** The timers whose wall-clock time was more than a day ahead, which no run reaches unless a clock jumps. */
+    private final Set<Timer> distant = new HashSet<>();
+
+    private boolean released;
+    private boolean doubtsClock;
     private Object state;
     private LogTime time;
     private int featureLevel;
@@ -224,6 +232,8 @@ final class ManagedLog {
 
     private void pass(Entry entry, @Nullable Fold fold) {
         time = time.at(entry.timeMillis());
+        Timer earliest = model.nextTimer(ManagedModel.CLOCK);
+        doubtsClock = earliest != null && time.clockMillis() - earliest.dueMillis() > LATE_MILLIS_MAX;
         model.expireKeys(time.elapsedMillis());
         state = schema.advanced(state, entry.index() - 1, entry.index());
         Payload payload = entry.payload().unevaluated();
@@ -317,6 +327,8 @@ final class ManagedLog {
     }
 
     private void intervene(Entry entry, SystemCommand intervention) {
+        released |= intervention.kind() == SystemCommand.Kind.RELEASE
+                && HeldWork.parse(intervention.target()).contains(HeldWork.TIMERS);
         ManagedModel.Effect discarded = InterventionModel.apply(intervention, model);
         if (discarded != null) {
             completed.put(discarded.id(), entry.id());
@@ -384,11 +396,37 @@ final class ManagedLog {
                 mayTick || group.hasFeed() || interventions.hasPurged(),
                 Invariant.IDLE_LOG,
                 () -> entry.id() + " is a tick in a term without timers or effects.");
+        if (payload instanceof Payload.Resume resume && resume.isOnClock()) {
+            return dueOnClock(entry);
+        }
         Timer timer = model.nextTimer(payload instanceof Payload.Resume resume ? resume.queue() : null);
         if (timer == null && payload instanceof Payload.Resume) {
             failsToResume(entry);
         }
         return timer != null && timer.dueMillis() <= time.elapsedMillis() ? timer : null;
+    }
+
+    /**
+     * A leader may have asked for the entry just before its clock jumped, but not for a timer that was far from due.
+     */
+    private @Nullable Timer dueOnClock(Entry entry) {
+        Timer timer = model.nextTimer(ManagedModel.CLOCK);
+        if (timer == null || timer.dueMillis() > time.clockMillis()) {
+            return null;
+        }
+        require(
+                time.clockMillis() - timer.dueMillis() <= LATE_MILLIS_MAX || released || !distant.contains(timer),
+                Invariant.TIMER_ONCE,
+                () -> entry.id() + " fires " + timer + " implausibly late, at " + time.clockMillis() + " ms.");
+        return timer;
+    }
+
+    private void park(Timer timer, @Nullable String waitsFor) {
+        if (ManagedModel.CLOCK.equals(timer.waitsFor())) {
+            model.schedule(new Timer(timer.key(), time.elapsedMillis(), timer.command(), waitsFor));
+        } else {
+            model.hold(timer, waitsFor);
+        }
     }
 
     private void failsToResume(Entry entry) {
@@ -404,7 +442,7 @@ final class ManagedLog {
         String waitsFor = ManagedModel.waitsFor(held.hold());
         if (mayPark && TimerHold.QUEUE.equals(waitsFor)) {
             if (timer != null) {
-                model.hold(timer, waitsFor);
+                park(timer, waitsFor);
             }
             return;
         }
@@ -451,7 +489,7 @@ final class ManagedLog {
                 failsToResume(entry);
             }
         }
-        model.hold(timer, waitsFor);
+        park(timer, waitsFor);
     }
 
     private void setAside(Entry entry, Payload.EffectCompleted completion) {
@@ -504,7 +542,7 @@ final class ManagedLog {
             return;
         }
         require(
-                payload instanceof Payload.Resume
+                (payload instanceof Payload.Resume resume && !resume.isOnClock())
                         || due.key().startsWith("//")
                         || model.nextTimer(TimerHold.QUEUE) == null,
                 Invariant.TIMER_ORDER,
@@ -611,13 +649,26 @@ final class ManagedLog {
         mayTick = true;
     }
 
+    private void schedule(Action.Schedule timer) {
+        Instant at = timer.at();
+        long millis = at != null
+                ? Math.max(0, at.toEpochMilli() - time.clockMillis())
+                : timer.delay().toMillis() + (timer.delay().toNanosPart() % 1_000_000 == 0 ? 0 : 1);
+        Timer pending = at == null || (millis == 0 && !doubtsClock) || featureLevel < FeatureLevel.BOUNDED_REPLIES
+                ? new Timer(timer.key(), time.elapsedMillis() + millis, timer.command())
+                : new Timer(timer.key(), at.toEpochMilli(), timer.command(), ManagedModel.CLOCK);
+        model.schedule(pending);
+        if (at != null && millis > DAY_MILLIS) {
+            distant.add(pending);
+        }
+    }
+
     private void perform(Fold fold) {
         state = fold.result().state();
         int effects = 0;
         for (Action action : fold.result().actions()) {
             if (action instanceof Action.Schedule timer) {
-                long millis = timer.delay().toMillis() + (timer.delay().toNanosPart() % 1_000_000 == 0 ? 0 : 1);
-                model.schedule(new Timer(timer.key(), time.elapsedMillis() + millis, timer.command()));
+                schedule(timer);
                 mayTick = true;
             } else if (action instanceof Action.Emit emit) {
                 effects++;
@@ -678,7 +729,10 @@ final class ManagedLog {
                 && !(scarceDisk && aborted.why().startsWith(DiskCheck.REFUSAL))
                 && !(scarceMemory && aborted.why().startsWith(GrowthCheck.REFUSAL))) {
             require(
-                    model.backlog() > 0 || model.timers().stream().anyMatch(timer -> timer.waitsFor() != null),
+                    model.backlog() > 0
+                            || model.timers().stream()
+                                    .anyMatch(timer -> timer.waitsFor() != null
+                                            && !timer.waitsFor().equals(ManagedModel.CLOCK)),
                     Invariant.BACKLOG_BOUND,
                     () -> entry.id() + " was refused, although no effect awaited delivery.");
         }

@@ -28,6 +28,9 @@ final class ManagedModel {
     /** What a timer that is set aside waits for. No effect key has an empty name. */
     static final String OPERATOR = "";
 
+    /** What a timer with a wall-clock time waits for. No effect key has a name with a lone surrogate. */
+    static final String CLOCK = "\ud800";
+
     /** In the order in which they were scheduled. */
     private final Map<String, Timer> timers = new LinkedHashMap<>();
 
@@ -55,7 +58,7 @@ final class ManagedModel {
     /** The kinds of work that an operator has held, as bits. */
     int held;
 
-    /** @param waitsFor the name of the effect key for which it is parked, {@link #OPERATOR}, or null */
+    /** @param waitsFor the name of the effect key for which it is parked, {@link #OPERATOR}, {@link #CLOCK}, or null */
     record Timer(
             String key,
             long dueMillis,
@@ -95,6 +98,9 @@ final class ManagedModel {
     }
 
     static @Nullable String waitsFor(ManagedState.@Nullable Hold hold) {
+        if (hold instanceof ManagedState.OnClock) {
+            return CLOCK;
+        }
         return hold instanceof ManagedState.Parked parked ? parked.queue() : hold == null ? null : OPERATOR;
     }
 

@@ -1,5 +1,7 @@
 package io.murmuration.testkit.sim.random;
 
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -263,7 +265,15 @@ final class FaultInjector {
         node.clock().drift(ppm, engine.now());
     }
 
-    private void jump(SimNode node, long millis) {
+    /** A third of the jumps that can meet a timer with a wall-clock time are of up to a year. */
+    private void jump(SimNode node, long drawn) {
+        Machine<?> machine = node.machine();
+        boolean far = drawn % 3 == 0
+                && machine != null
+                && machine.hasState()
+                && machine.appliedState().managed().timers.count() > 0
+                && node.managed().timers().stream().anyMatch(ManagedState.Timer::isOnClock);
+        long millis = far ? drawn * 365 * 24 : drawn;
         engine.trace("the wall clock of " + node.name() + " jumps by " + millis + " ms");
         node.clock().jump(millis);
     }

@@ -57,12 +57,24 @@ final class IdleGroupChecker {
                 Invariant.TIMER_FIRES,
                 () -> "a timer that was due at the elapsed time " + checker.nextDue(any()) + " ms has not fired at "
                         + elapsed() + " ms");
+        long clockTarget = members.stream().mapToLong(SimNode::millis).min().orElseThrow();
+        await(
+                () -> firesOnClockUntil(clockTarget),
+                Invariant.TIMER_FIRES,
+                () -> "a timer that was due at " + checker.nextDueOnClock(any()) + " ms since 1970 has not fired");
         // Timers repeat, so some may be parked at any one moment.
         await(
                 () -> checker.parkedForNothing(any(), backlogMax) == 0,
                 Invariant.TIMER_FIRES,
                 () -> "timers stay parked although the backlog has room");
         members.forEach(checker::compare);
+    }
+
+    /** Whether the timers with a wall-clock time have fired up to this one, or must wait for an operator. */
+    private boolean firesOnClockUntil(long millis) {
+        SimNode leader = leader();
+        long due = checker.nextDueOnClock(any());
+        return leader != null && (due > millis || leader.millis() - due > LogTime.LATE_MILLIS_MAX);
     }
 
     /** A backlog may be long, so the deadline is for the next completion. */
@@ -91,7 +103,9 @@ final class IdleGroupChecker {
         int newLeaders = 0;
         for (long end = engine.now() + nanos; engine.now() < end; ) {
             boolean timers = checker.nextDue(any()) != Long.MAX_VALUE;
+            SimNode leader = leader();
             if (timers
+                    || (leader != null && checker.nextDueOnClock(any()) <= leader.millis() + LogTime.STEP_MILLIS_MAX)
                     || members.stream().anyMatch(IdleGroupChecker::awaitsExpiry)
                     || checker.undelivered(any(), Long.MAX_VALUE, effect -> false) > 0) {
                 idleSince = engine.now();

@@ -54,6 +54,7 @@ public final class Jobs {
     private final boolean redeploys;
 
     private final boolean givesUp;
+    private final Alarms alarms;
 
     /** A command on the jobs. */
     public sealed interface Job {}
@@ -116,6 +117,7 @@ public final class Jobs {
         keyBytes = random.chance(0.3) ? 4_096 : 64L << 20;
         redeploys = rejects && random.chance(0.7);
         givesUp = random.chance(0.3);
+        alarms = Alarms.ofSeed(seed);
     }
 
     /** The releases, oldest first. With {@code rejectingOnException}, the folds of the first and third may throw. */
@@ -127,15 +129,16 @@ public final class Jobs {
         StateMachine.Builder<Long> builder = StateMachine.startingFrom(1L)
                 .on(
                         Start.class,
-                        (state, start, meta) -> reply(next(state, start.millis(), meta, buggy))
-                                .schedule(
-                                        odd(start.key()),
-                                        Duration.ofMillis(start.millis()),
-                                        new Ring(
-                                                start.key(),
-                                                start.millis(),
-                                                start.repeats(),
-                                                redeploys && start.millis() % 8 == 7)))
+                        (state, start, meta) -> alarms.schedule(
+                                reply(next(state, start.millis(), meta, buggy)),
+                                odd(start.key()),
+                                start.millis(),
+                                new Ring(
+                                        start.key(),
+                                        start.millis(),
+                                        start.repeats(),
+                                        redeploys && start.millis() % 8 == 7),
+                                meta))
                 .on(
                         Stop.class,
                         (state, stop, meta) ->

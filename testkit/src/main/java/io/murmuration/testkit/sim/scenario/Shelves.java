@@ -13,6 +13,7 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
+import io.murmuration.machine.RowCount;
 import io.murmuration.machine.RowPage;
 import io.murmuration.machine.RowRange;
 import io.murmuration.machine.Rows;
@@ -134,6 +135,20 @@ public final class Shelves implements Workload {
         }
     }
 
+    record HowMany(int weight) implements Query<Counted> {}
+
+    /** The number of items of at least a weight. */
+    record Counted(int weight, RowCount count) implements EntityReads.Modeled {
+        @Override
+        @SuppressWarnings("unchecked") // the state is that of this machine
+        public boolean isTrueOf(Object state) {
+            long expected = modelOf((Entities<Shelf>) state).stream()
+                    .filter(item -> item.value().weight() >= weight)
+                    .count();
+            return count.equals(new RowCount(expected, true));
+        }
+    }
+
     record Busy() implements Query<RowPage<Clerk>> {}
 
     record Clerks(String from) implements Query<Page<Clerk>> {}
@@ -177,7 +192,11 @@ public final class Shelves implements Workload {
                 .onRows(Take.class, Shelves::take)
                 .on(Clear.class, Shelves::clear)
                 .answeringRows(Look.class, Look::shelf, (shelf, rows, look) -> rows.page(range(look.weight())))
-                .pagingRows(Find.class, find -> range(find.weight()).limitedTo(find.limit()), (page, find) -> page);
+                .pagingRows(Find.class, find -> range(find.weight()).limitedTo(find.limit()), (page, find) -> page)
+                .counting(
+                        HowMany.class,
+                        query -> WEIGHT.atLeast(query.weight()),
+                        (count, query) -> new Counted(query.weight(), count));
         addSizes(shelves, sizeCount);
         if (!sharded) {
             shelves.version(version, (from, to) -> new Store(KEYS.get(0), KEYS, to, 0));
@@ -256,7 +275,12 @@ public final class Shelves implements Workload {
         if (take.fails()) {
             throw new IllegalStateException("a planted bug");
         }
-        return Applied.of(new Shelf(shelf.model().minusAll(taken)), heaviest.values());
+        TreePMap<String, Item> model = shelf.model().minusAll(taken);
+        if (levelOf(rows) >= FeatureLevel.LOGGED_RESULTS
+                && !rows.count(WEIGHT.all(), 2).equals(new RowCount(Math.min(model.size(), 2), model.size() <= 2))) {
+            model = model.plus("miscounted", new Item(0)); // An exception would only reject the command.
+        }
+        return Applied.of(new Shelf(model), heaviest.values());
     }
 
     private static Applied<Shelf, Void> clear(Shelf shelf, Clear clear, Meta meta) {
@@ -370,7 +394,7 @@ public final class Shelves implements Workload {
             case 6 -> new Clerks(key(random));
             case 8, 9 -> new LookBySize(key(random), weight(random));
             case 10, 11 -> new FindBySize(weight(random));
-            default -> null;
+            default -> random.nextBoolean() ? new HowMany(weight(random)) : null;
         };
     }
 

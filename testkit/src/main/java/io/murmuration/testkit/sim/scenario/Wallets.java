@@ -45,6 +45,7 @@ public final class Wallets implements Workload {
     private static final int HUGE_AMOUNT = 97;
 
     private final boolean sharded;
+    private final Alarms alarms;
     private final List<String> keys;
     private final boolean rejects;
     private final int backlog;
@@ -107,6 +108,7 @@ public final class Wallets implements Workload {
     public Wallets(long seed, boolean sharded) {
         SimRandom random = SimRandom.named(seed, "wallets");
         this.sharded = sharded;
+        this.alarms = Alarms.ofSeed(seed);
         this.keys = KEYS.subList(0, random.chance(0.2) ? random.nextInt(2, 7) : KEYS.size());
         this.rejects = random.chance(0.6);
         this.backlog = random.chance(0.3) ? 40 : 1_000;
@@ -128,11 +130,12 @@ public final class Wallets implements Workload {
                 .on(Close.class, (wallet, close, meta) -> close(wallet, close))
                 .on(
                         CloseLater.class,
-                        (wallet, later, meta) -> Applied.of(wallet.plus(0, meta))
-                                .schedule(
-                                        later.timer(),
-                                        Duration.ofMillis(later.millis()),
-                                        new Close(later.wallet(), later.heir())))
+                        (wallet, later, meta) -> alarms.schedule(
+                                Applied.of(wallet.plus(0, meta)),
+                                later.timer(),
+                                later.millis(),
+                                new Close(later.wallet(), later.heir()),
+                                meta))
                 .on(Keep.class, (wallet, keep, meta) -> Applied.of(wallet).cancel(keep.timer()))
                 .on(
                         Notify.class,

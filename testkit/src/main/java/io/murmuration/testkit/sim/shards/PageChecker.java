@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.shards;
 
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Page;
+import io.murmuration.machine.RowCount;
 import io.murmuration.machine.internal.PageSource;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
@@ -9,6 +10,8 @@ import io.murmuration.testkit.sim.model.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Checks a merged page against the states that the shards had during its call. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
@@ -48,6 +51,26 @@ final class PageChecker {
         if (explained != count) {
             throw Invariant.TRUE_READ.violatedBy(
                     what + ", but the shards had only " + explained + " of these entities.");
+        }
+    }
+
+    /** A count must be the sum of the pages of one state of each shard. */
+    static void require(PageSource source, KeyRange range, RowCount count, List<List<Object>> states) {
+        Set<Long> sums = Set.of(0L);
+        for (List<Object> ofShard : states) {
+            Set<Long> before = sums;
+            sums = ofShard.stream()
+                    .flatMap(state -> entries(source, range, state).stream())
+                    .map(List::size)
+                    .distinct()
+                    .flatMap(size -> before.stream().map(sum -> sum + size))
+                    .collect(Collectors.toSet());
+        }
+        if (count.exact()
+                ? !sums.contains(count.value())
+                : count.value() == 0 || sums.stream().allMatch(sum -> sum <= count.value())) {
+            throw Invariant.TRUE_READ.violatedBy(
+                    source + " was counted as " + count + ", but the shards had one of " + sums + ".");
         }
     }
 

@@ -11,6 +11,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.RowCount;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.RequestOrAnswer;
@@ -286,6 +287,13 @@ final class ServiceChecker implements SimObserver {
             List<List<Object>> candidates = statesSince(floors);
             PageChecker.require(browse.source(), browse.range(), browsed.page(), candidates);
             requireModeled(browsed.reply(), candidates.stream().flatMap(List::stream));
+        }
+    }
+
+    /** The same for a count. */
+    void counted(TracedService.Browse browse, RowCount count, List<History> floors) {
+        if (!hasForked()) {
+            PageChecker.require(browse.source(), browse.range(), count, statesSince(floors));
         }
     }
 

@@ -208,6 +208,17 @@ final class ServiceClients {
         request.query = browse.query();
         List<History> floors = simulation.checker().seen();
         request.mustNotFail = () -> !simulation.checker().mayRefuse(browse, floors);
+        if (browse.parts().counter() != null) {
+            await(
+                    request,
+                    process.service()
+                            .query(new TracedService.Tally(browse), timeout(request))
+                            .thenApply(tallied -> {
+                                engine.checked(() -> simulation.checker().counted(browse, tallied.count(), floors));
+                                return new Answer(tallied.reply(), null, null, History.EMPTY);
+                            }));
+            return;
+        }
         await(request, process.service().query(browse, timeout(request)).thenApply(browsed -> {
             engine.checked(() -> simulation.checker().paged(browse, browsed, floors));
             return new Answer(browsed.reply(), null, null, History.EMPTY);

@@ -10,6 +10,7 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.RowCount;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.FromCaller;
 import io.murmuration.machine.internal.InheritedLimits;
@@ -24,6 +25,7 @@ import io.murmuration.testkit.sim.model.EffectIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -96,6 +98,12 @@ final class TracedService {
 
     /** The application's answer, with the page that it has received. */
     record Browsed(Page<Object> page, Object reply) {}
+
+    /** A query that counts rows. */
+    record Tally(Browse browse) implements Query<Tallied> {}
+
+    /** The application's answer, with the count that it has received. */
+    record Tallied(RowCount count, Object reply) {}
 
     /** Asks for the history up to the last multiple of {@code step} commands. */
     record Milestone(int shard, int step) implements Query<History> {
@@ -204,6 +212,19 @@ final class TracedService {
                                 Browse::range,
                                 (page, browse) -> new Browsed(
                                         page, browse.parts().answer().apply(page, browse.query()))))
+                .answering(
+                        Tally.class,
+                        new PageQuery<Traced, Object, Tally, Tallied>(
+                                tally -> tally.browse().source(),
+                                tally -> tally.browse().range(),
+                                (page, tally) -> {
+                                    throw new IllegalStateException("A count reads no page.");
+                                },
+                                (count, tally) -> new Tallied(
+                                        count,
+                                        Objects.requireNonNull(
+                                                        tally.browse().parts().counter())
+                                                .apply(count, tally.browse().query()))))
                 .answering(Milestone.class, (state, milestone) -> milestone.of(state.history()))
                 .answering(Parity.class, (state, parity) -> parity.of(state.history()));
         ownEffects().forEach(builder::emitting);

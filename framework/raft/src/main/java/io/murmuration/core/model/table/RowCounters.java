@@ -13,7 +13,8 @@ public record RowCounters(OfTimers timers, OfEffects effects, OfKeys keys) {
      * The timers.
      *
      * @param sequence that of the next timer
-     * @param lists the parked timers, the scheduled ones, any that were retried together, and those that are set aside
+     * @param lists the parked timers, the scheduled ones, any that were retried together, those that are set aside, and
+     *     the list {@link TimerList#ON_CLOCK} unless it is empty
      */
     public record OfTimers(long sequence, List<TimerList> lists) {
         public OfTimers {
@@ -22,9 +23,17 @@ public record RowCounters(OfTimers timers, OfEffects effects, OfKeys keys) {
                 throw new IllegalArgumentException("Timers have at least 3 lists, not " + lists.size() + ".");
             }
         }
+
+        public long setAsideList() {
+            long last = lists.get(lists.size() - 1).id();
+            return last == TimerList.ON_CLOCK ? lists.get(lists.size() - 2).id() : last;
+        }
     }
 
-    public record TimerList(long id, int count) {}
+    public record TimerList(long id, int count) {
+        /** The id of the list of timers with a wall-clock time. Needs feature level 8. */
+        public static final long ON_CLOCK = Long.MAX_VALUE;
+    }
 
     /**
      * The effects.

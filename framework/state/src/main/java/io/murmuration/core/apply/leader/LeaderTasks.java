@@ -67,6 +67,7 @@ public final class LeaderTasks {
     /** Not null while the tasks run. */
     private @Nullable TickSchedule ticks;
 
+    private @Nullable ClockSchedule clock;
     private @Nullable ResumeSchedule resumes;
     private @Nullable SchemaPlanner planner;
     private ManagedState.@Nullable Retention requestedRetention;
@@ -136,6 +137,7 @@ public final class LeaderTasks {
         deliveries.end();
         pressure.end();
         ticks = null;
+        clock = null;
         planner = null;
         requestedRetention = null;
         answered = 0;
@@ -298,20 +300,21 @@ public final class LeaderTasks {
                 && state.applied().term() == term
                 && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE) {
             ticks = new TickSchedule(state);
+            clock = new ClockSchedule(state);
             resumes = new ResumeSchedule(state, shares);
             planner = reports == null
                     ? null
                     : new SchemaPlanner(state, Objects.requireNonNull(state.schema()), reports, room, port);
             deliveries.begin(holds(HeldWork.EFFECTS), now);
         }
-        if (ticks != null && resumes != null) {
+        if (ticks != null && clock != null && resumes != null) {
             Payload change = planner == null ? null : planner.step(now, dryRuns.latest());
             if (change != null) {
                 unsent.add(change);
             }
             unsent.addAll(pressure.step(now));
             logRetention(now);
-            fireTimers(ticks, resumes, now, millis);
+            fireTimers(ticks, clock, resumes, now, millis);
             deliveries.hold(holds(HeldWork.EFFECTS), now);
             deliveries.step(now);
             reportHold();
@@ -334,15 +337,20 @@ public final class LeaderTasks {
         }
     }
 
-    private void fireTimers(TickSchedule ticks, ResumeSchedule resumes, long now, long millis) {
+    private void fireTimers(TickSchedule ticks, ClockSchedule clock, ResumeSchedule resumes, long now, long millis) {
         boolean holdsTimers = holds(HeldWork.TIMERS);
         if (holdsTimers && !state.rules().holdsTimers()) {
             return; // This level cannot park a timer, and the framework has none of its own at it.
         }
-        parks = holdsTimers || (parks && ticks.isOutstanding());
+        parks = holdsTimers || (parks && (ticks.isOutstanding() || clock.isOutstanding()));
         unsent.addAll(resumes.step(holdsTimers));
         if (holdsTimers || !(parks || resumes.hasHeld())) {
             unsent.addAll(Collections.nCopies(ticks.step(now, millis, resumes.needsTime()), TICK));
+        }
+        // A parked timer would lose its time, so a wrong clock during a hold would fire it early at the release.
+        int due = clock.step(now, millis, holdsTimers || parks || resumes.hasHeld());
+        if (due > 0) {
+            unsent.addAll(Collections.nCopies(due, Payload.Resume.onClock()));
         }
     }
 
@@ -385,10 +393,11 @@ public final class LeaderTasks {
                 reports == null ? Deadline.NEVER : reports.wakeAt(),
                 planner == null ? Deadline.NEVER : planner.wakeAt());
         schemaAt = relations == null ? schemaAt : Deadline.earlier(schemaAt, relations.wakeAt());
-        return ticks == null
+        return ticks == null || clock == null
                 ? schemaAt
                 : Deadline.earlier(
-                        Deadline.earlier(ticks.wakeAt(), Deadline.earlier(retryAt, schemaAt)),
+                        Deadline.earlier(
+                                Deadline.earlier(ticks.wakeAt(), clock.wakeAt()), Deadline.earlier(retryAt, schemaAt)),
                         Deadline.earlier(deliveries.wakeAt(), pressure.wakeAt()));
     }
 

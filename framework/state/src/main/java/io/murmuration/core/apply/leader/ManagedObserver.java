@@ -1,6 +1,7 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.tables.EffectBacklog;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
@@ -113,9 +114,11 @@ final class ManagedObserver {
 
     ManagedView view(ManagedView.Delivering delivering, long wantedKeyBytes, long now, long wallClock) {
         long millis = Math.floorDiv(now, NANOS_PER_MILLI);
-        long elapsed = state.time().at(wallClock).elapsedMillis();
+        LogTime time = state.time().at(wallClock);
+        long elapsed = time.elapsedMillis();
         ManagedTables tables = state.managed();
-        ManagedState.Timer timer = tables.timers.first();
+        boolean held = setting.contains(HeldWork.TIMERS) || tables.hold.kinds().contains(HeldWork.TIMERS);
+        boolean tooLate = ClockSchedule.isTooLate(tables, time.clockMillis());
         ManagedState.Effect effect = tables.effects.oldest();
         ManagedState.Key key = tables.keys.oldest();
         long keyMillis = key == null ? 0 : state.time().elapsedMillis() - key.elapsedMillis();
@@ -130,7 +133,9 @@ final class ManagedObserver {
                 options.version(),
                 state.members().featureLevel(),
                 tables.timers.count(),
-                timer == null ? 0 : Math.max(0, elapsed - timer.dueMillis()),
+                Math.max(
+                        overdue(tables.timers.first(), time),
+                        held && !tooLate ? 0 : overdue(tables.timers.firstOnClock(), time)),
                 state.counts().fired(),
                 tables.effects.count(),
                 tables.effects.bytes(),
@@ -160,7 +165,15 @@ final class ManagedObserver {
                         tables.outcomes.unrepeatedCount()),
                 keyLimit,
                 setting,
-                tables.hold.kinds());
+                tables.hold.kinds(),
+                new ManagedView.Clocks(
+                        Math.max(
+                                0, state.time().millis() - Math.max(state.time().clockMillis(), wallClock)),
+                        tooLate ? time.clockMillis() : 0));
+    }
+
+    private static long overdue(ManagedState.@Nullable Timer timer, LogTime now) {
+        return timer == null ? 0 : Math.max(0, -timer.dueInMillis(now.elapsedMillis(), now.clockMillis()));
     }
 
     /** The keys of the largest partition last the shortest time. */

@@ -47,7 +47,8 @@ public record ManagedView(
         Blocked blocked,
         KeyLimit keyLimit,
         Set<HeldWork> setting,
-        Set<HeldWork> stored) {
+        Set<HeldWork> stored,
+        Clocks clocks) {
 
     /** The view of a Machine that has applied nothing. */
     public static final ManagedView EMPTY = new ManagedView(
@@ -71,7 +72,19 @@ public record ManagedView(
             Blocked.NONE,
             KeyLimit.NONE,
             Set.of(),
-            Set.of());
+            Set.of(),
+            Clocks.FINE);
+
+    /**
+     * The signs of a wrong clock.
+     *
+     * @param aheadMillis by how much the log's time is ahead of both the clock of its last entry and that of this node
+     * @param tooLateAtMillis this node's clock, if it would fire no timer with a wall-clock time because the earliest
+     *     is implausibly late; otherwise 0
+     */
+    public record Clocks(long aheadMillis, long tooLateAtMillis) {
+        public static final Clocks FINE = new Clocks(0, 0);
+    }
 
     /** {@return what this node does not start} */
     public Set<HeldWork> held() {

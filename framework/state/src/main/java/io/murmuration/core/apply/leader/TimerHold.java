@@ -42,6 +42,9 @@ public final class TimerHold {
             return entry;
         }
         Timers timers = state.managed().timers;
+        if (held.original() instanceof Payload.Resume resume && resume.isOnClock()) {
+            return entry;
+        }
         ManagedState.Timer timer =
                 held.original() instanceof Payload.Resume resume ? timers.firstIn(resume.queue()) : timers.first();
         boolean ofFramework =

@@ -73,5 +73,8 @@ final class Operations {
     /** The {@link ResultOrigins#markOf mark} of the leader's release. Needs feature level 8. */
     static final int RELEASE = 19;
 
+    /** A timer's key, its wall-clock time in milliseconds since 1970, and its command. Needs feature level 8. */
+    static final int SCHEDULE_AT = 20;
+
     private Operations() {}
 }

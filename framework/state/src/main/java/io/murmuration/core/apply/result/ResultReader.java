@@ -21,6 +21,7 @@ import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.LoggedWrapper;
 import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -125,6 +126,7 @@ public final class ResultReader {
             }
             case Operations.SCHEDULE ->
                 act(new Action.Schedule(in.text(), Duration.ofMillis(in.number()), Undecoded.VALUE), in.encoded());
+            case Operations.SCHEDULE_AT -> act(timerAt(in.text(), in.number()), in.encoded());
             case Operations.CANCEL -> act(new Action.Cancel(in.text()), null);
             case Operations.EMIT -> act(new Action.Emit(in.text(), Undecoded.VALUE), in.encoded());
             case Operations.PUBLISH -> act(new Action.Publish(in.text(), Undecoded.VALUE), in.encoded());
@@ -197,6 +199,11 @@ public final class ResultReader {
             throw FoldFailed.otherBase(group(), next.index());
         }
         edits.add(new RowTable.Edit(key, base.length, Delta.apply(base, delta)));
+    }
+
+    private Action timerAt(String key, long millis) {
+        Duration delay = Duration.ofMillis(millis - next.time().clockMillis());
+        return new Action.Schedule(key, delay, Undecoded.VALUE, Instant.ofEpochMilli(millis));
     }
 
     private void act(Action action, @Nullable Encoded value) {

@@ -277,6 +277,11 @@ public final class ResultWriter {
         Encoded value = prepared.value();
         if (value == null) {
             out.number(Operations.CANCEL).text(action.key());
+        } else if (action instanceof Action.Schedule timer && timer.at() != null) {
+            out.number(Operations.SCHEDULE_AT)
+                    .text(action.key())
+                    .number(timer.at().toEpochMilli())
+                    .encoded(value);
         } else if (action instanceof Action.Schedule timer) {
             out.number(Operations.SCHEDULE)
                     .text(action.key())

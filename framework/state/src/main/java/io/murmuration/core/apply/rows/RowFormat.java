@@ -11,7 +11,6 @@ import io.murmuration.core.model.ManagedState.SetAside;
 import io.murmuration.core.model.ManagedState.Timer;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCounters;
-import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class RowFormat {
     private static final int PARKED = 1;
     private static final int SET_ASIDE = 2;
+    private static final int ON_CLOCK = 3;
 
     private static final int REPLIED = 0;
     private static final int DECLINED = 1;
@@ -47,10 +47,9 @@ public final class RowFormat {
      */
     public static @Nullable Record liveContentOf(Row row, RowCounters counters) {
         Record content = contentOf(row);
-        List<RowCounters.TimerList> lists = counters.timers().lists();
         if (content instanceof Timer timer
                 && timer.hold() instanceof SetAside
-                && RowKind.numberIn(row.key(), 3) != lists.get(lists.size() - 1).id()) {
+                && RowKind.numberIn(row.key(), 3) != counters.timers().setAsideList()) {
             return new Timer(timer.key(), timer.dueMillis(), timer.sequence(), timer.command());
         }
         boolean dropped = content instanceof ManagedState.Key key
@@ -74,7 +73,9 @@ public final class RowFormat {
         if (timer.hold() instanceof Parked parked) {
             return out.number(PARKED).text(parked.queue()).finish();
         }
-        return (timer.hold() instanceof SetAside aside ? out.number(SET_ASIDE).text(aside.why()) : out.number(0))
+        return (timer.hold() instanceof SetAside aside
+                        ? out.number(SET_ASIDE).text(aside.why())
+                        : out.number(timer.isOnClock() ? ON_CLOCK : 0))
                 .finish();
     }
 
@@ -89,6 +90,7 @@ public final class RowFormat {
             case 0 -> null;
             case PARKED -> new Parked(in.text());
             case SET_ASIDE -> new SetAside(in.text());
+            case ON_CLOCK -> new ManagedState.OnClock();
             default -> throw RowInput.corrupt();
         };
     }

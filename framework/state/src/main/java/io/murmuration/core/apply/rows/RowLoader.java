@@ -5,8 +5,9 @@ import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCounters;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.stream.IntStream;
 
 /**
  * Produces the rows of a new group's timers, effects and idempotency keys, unsorted and without reading any. Not
@@ -18,6 +19,7 @@ public final class RowLoader {
 
     private final BiConsumer<byte[], byte[]> rows;
     private final int[] timers = new int[SET_ASIDE + 1];
+    private int onClock;
     private int effects;
     private long effectBytes;
     private int keys;
@@ -37,14 +39,19 @@ public final class RowLoader {
     /** Adds a timer that is not parked. Those that are due together fire in the order of these calls. */
     public void timer(ManagedState.Timer timer) {
         int list = timer.hold() == null ? SCHEDULED : SET_ASIDE;
-        byte[] key = RowKind.TIMER.key(list, timer.dueMillis(), timerCount());
-        timers[list]++;
+        byte[] key = RowKind.TIMER.key(
+                timer.isOnClock() ? RowCounters.TimerList.ON_CLOCK : list, timer.dueMillis(), timerCount());
+        if (timer.isOnClock()) {
+            onClock++;
+        } else {
+            timers[list]++;
+        }
         rows.accept(key, RowFormat.ofTimer(timer));
         rows.accept(RowKind.TIMER_BY_ID.named(ManagedState.Timer.idOf(timer.key())), key);
     }
 
     private long timerCount() {
-        return (long) timers[SCHEDULED] + timers[SET_ASIDE];
+        return (long) timers[SCHEDULED] + timers[SET_ASIDE] + onClock;
     }
 
     /** Adds the next effect, and returns what {@link #queued} needs of it. */
@@ -108,12 +115,15 @@ public final class RowLoader {
     /** Adds the last rows. The group lists its keys by partition once it runs. */
     public RowCounters finish(RowCounters.OfPartitions partitions) {
         endQueue();
+        List<RowCounters.TimerList> lists = new ArrayList<>();
+        for (int list = 0; list < timers.length; list++) {
+            lists.add(new RowCounters.TimerList(list, timers[list]));
+        }
+        if (onClock > 0) {
+            lists.add(new RowCounters.TimerList(RowCounters.TimerList.ON_CLOCK, onClock));
+        }
         return new RowCounters(
-                new RowCounters.OfTimers(
-                        timerCount(),
-                        IntStream.range(0, timers.length)
-                                .mapToObj(list -> new RowCounters.TimerList(list, timers[list]))
-                                .toList()),
+                new RowCounters.OfTimers(timerCount(), lists),
                 new RowCounters.OfEffects(effects, effects, effectBytes),
                 new RowCounters.OfKeys(0, keyBytes, 0, 0, keys, 0, replyBytes, partitions));
     }

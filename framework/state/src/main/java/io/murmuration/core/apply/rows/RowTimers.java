@@ -1,5 +1,6 @@
 package io.murmuration.core.apply.rows;
 
+import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.Encoded;
@@ -13,6 +14,7 @@ import io.murmuration.core.model.table.RowCounters;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,7 @@ public final class RowTimers implements Timers {
     private final ManagedRows rows;
     private final ParkedQueues queues;
     private final TimerList parked;
+    private final TimerList onClock;
 
     /** The scheduled timers, and then any that were retried together. */
     private final List<TimerList> firing = new ArrayList<>();
@@ -37,6 +40,9 @@ public final class RowTimers implements Timers {
         queues = new ParkedQueues(rows);
         counters.lists().forEach(list -> firing.add(new TimerList(rows, list.id(), list.count())));
         parked = firing.remove(0);
+        onClock = firing.get(firing.size() - 1).id == RowCounters.TimerList.ON_CLOCK
+                ? firing.remove(firing.size() - 1)
+                : new TimerList(rows, RowCounters.TimerList.ON_CLOCK, 0);
         setAside = firing.remove(firing.size() - 1);
         sequence = counters.sequence();
     }
@@ -50,10 +56,13 @@ public final class RowTimers implements Timers {
     }
 
     private List<TimerList> lists() {
-        List<TimerList> all = new ArrayList<>(firing.size() + 2);
+        List<TimerList> all = new ArrayList<>(firing.size() + 3);
         all.add(parked);
         all.addAll(firing);
         all.add(setAside);
+        if (onClock.count() > 0) {
+            all.add(onClock);
+        }
         return all;
     }
 
@@ -65,8 +74,10 @@ public final class RowTimers implements Timers {
     }
 
     @Override
-    public void schedule(String key, long dueMillis, Encoded command) {
-        put(unlist(key), new Timer(key, dueMillis, sequence++, command));
+    public void schedule(String key, long dueMillis, Encoded command, @Nullable Hold hold) {
+        Timer timer = new Timer(key, dueMillis, sequence++, command, hold);
+        moves += hold == null || timer.isOnClock() ? 0 : 1;
+        put(unlist(key), timer);
     }
 
     @Override
@@ -93,11 +104,17 @@ public final class RowTimers implements Timers {
     }
 
     private void put(Row byId, Timer timer) {
-        TimerList list = timer.hold() == null ? firing.get(0) : timer.hold() instanceof Parked ? parked : setAside;
-        rows.replace(byId, list.add(timer));
+        rows.replace(byId, listFor(timer).add(timer));
         if (timer.hold() instanceof Parked waits) {
             queues.add(waits.queue(), timer);
         }
+    }
+
+    private TimerList listFor(Timer timer) {
+        if (timer.isOnClock()) {
+            return onClock;
+        }
+        return timer.hold() == null ? firing.get(0) : timer.hold() instanceof Parked ? parked : setAside;
     }
 
     /** Deletes all rows of any timer with this key, except the one that it returns. */
@@ -172,6 +189,32 @@ public final class RowTimers implements Timers {
         return Math.min(due, countMax);
     }
 
+    @Override
+    public @Nullable Timer firstOnClock() {
+        return onClock.first();
+    }
+
+    @Override
+    public int dueOnClock(long clockMillis, int countMax) {
+        return Math.min(onClock.due(clockMillis), countMax);
+    }
+
+    /** Visits the timers that are due within a time, unless they are set aside. The visitor must change no timer. */
+    public void dueWithin(long millis, LogTime now, Consumer<Timer> visitor) {
+        for (TimerList list : lists()) {
+            if (list.id != setAside.id && list.count() > 0) {
+                rows.scan(list.prefix(), list.prefix(), row -> {
+                    Timer timer = timerOf(row);
+                    boolean due = timer.dueInMillis(now.elapsedMillis(), now.clockMillis()) <= millis;
+                    if (due) {
+                        visitor.accept(timer);
+                    }
+                    return due;
+                });
+            }
+        }
+    }
+
     private ParkedQueues.@Nullable Queue queue(String name) {
         return parked.count() == 0 ? null : queues.get(name);
     }
@@ -222,7 +265,7 @@ public final class RowTimers implements Timers {
 
     @Override
     public int count() {
-        int count = parked.count() + setAside.count();
+        int count = parked.count() + setAside.count() + onClock.count();
         for (TimerList list : firing) {
             count += list.count();
         }

@@ -100,8 +100,8 @@ final class TimerList {
     }
 
     /** Counts the timers that are due, up to about {@link #DUE_MAX}. */
-    int due(long elapsedMillis) {
-        byte[] last = keyOf(elapsedMillis, Long.MAX_VALUE);
+    int due(long millis) {
+        byte[] last = keyOf(millis, Long.MAX_VALUE);
         while (earliest.size() < Math.min(count, DUE_MAX) && Arrays.compareUnsigned(readUntil, last) < 0) {
             readMore();
         }

@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class HeapTimers implements Timers {
     private final Map<String, Timer> byKey = new HashMap<>();
 
-    /** Each timer is in one of these three. */
+    /** Each timer is in one of these four. */
     private final NavigableSet<Timer> inOrder = new TreeSet<>(FIRING_ORDER);
 
+    private final NavigableSet<Timer> onClock = new TreeSet<>(FIRING_ORDER);
     private final NavigableSet<Timer> parked = new TreeSet<>(FIRING_ORDER);
     private final NavigableSet<Timer> setAside = new TreeSet<>(FIRING_ORDER);
 
@@ -40,8 +41,8 @@ public final class HeapTimers implements Timers {
     }
 
     @Override
-    public void schedule(String key, long dueMillis, Encoded command) {
-        put(new Timer(key, dueMillis, sequence++, command));
+    public void schedule(String key, long dueMillis, Encoded command, @Nullable Hold hold) {
+        put(new Timer(key, dueMillis, sequence++, command, hold));
     }
 
     @Override
@@ -87,6 +88,9 @@ public final class HeapTimers implements Timers {
     }
 
     private NavigableSet<Timer> listOf(Timer timer) {
+        if (timer.isOnClock()) {
+            return onClock;
+        }
         return timer.hold() == null ? inOrder : timer.hold() instanceof Parked ? parked : setAside;
     }
 
@@ -167,9 +171,23 @@ public final class HeapTimers implements Timers {
 
     @Override
     public int due(long elapsedMillis, int countMax) {
+        return due(inOrder, elapsedMillis, countMax);
+    }
+
+    @Override
+    public @Nullable Timer firstOnClock() {
+        return onClock.isEmpty() ? null : onClock.first();
+    }
+
+    @Override
+    public int dueOnClock(long clockMillis, int countMax) {
+        return due(onClock, clockMillis, countMax);
+    }
+
+    private static int due(NavigableSet<Timer> list, long millis, int countMax) {
         int count = 0;
-        for (Timer timer : inOrder) {
-            if (count == countMax || timer.dueMillis() > elapsedMillis) {
+        for (Timer timer : list) {
+            if (count == countMax || timer.dueMillis() > millis) {
                 break;
             }
             count++;
@@ -185,8 +203,8 @@ public final class HeapTimers implements Timers {
     @Override
     public List<Timer> copy() {
         List<Timer> all = new ArrayList<>(count());
-        List.of(parked, setAside, inOrder).forEach(all::addAll);
-        all.sort(FIRING_ORDER); // merges three runs in linear time
+        List.of(parked, setAside, inOrder, onClock).forEach(all::addAll);
+        all.sort(FIRING_ORDER); // merges four runs in linear time
         return all;
     }
 

@@ -18,7 +18,12 @@ public interface Timers {
             : Long.compare(one.dueMillis(), other.dueMillis());
 
     /** Replaces any timer with this key. */
-    void schedule(String key, long dueMillis, Encoded command);
+    default void schedule(String key, long dueMillis, Encoded command) {
+        schedule(key, dueMillis, command, null);
+    }
+
+    /** The same for a timer that is held from the start. */
+    void schedule(String key, long dueMillis, Encoded command, @Nullable Hold hold);
 
     /** Holds a pending timer, or with null lets it fire. */
     void hold(Timer timer, @Nullable Hold hold);
@@ -41,6 +46,13 @@ public interface Timers {
 
     /** Counts the timers that are due at this elapsed time, up to a limit. It may stop earlier if there are many. */
     int due(long elapsedMillis, int countMax);
+
+    /** The earliest timer with a wall-clock time, or null. */
+    @Nullable
+    Timer firstOnClock();
+
+    /** Like {@link #due}, for the timers with a wall-clock time. */
+    int dueOnClock(long clockMillis, int countMax);
 
     /** The earliest timer that is parked for an effect key, or null. */
     @Nullable

@@ -7,11 +7,10 @@ import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.data.EntityDocuments;
-import io.murmuration.data.EntityQuery;
+import io.murmuration.data.OperatorQuery;
 
-/** Answers an {@link EntityQuery} with JSON of at most {@code bytesMax}. */
-record EntityLookup(EntityQuery query, Codec codec, int bytesMax) implements InternalQuery {
+/** Answers an {@link OperatorQuery} with JSON of at most {@code bytesMax}. */
+record OperatorLookup(OperatorQuery query, Codec codec, int bytesMax) implements InternalQuery {
     @Override
     public Encoded encoded() {
         return query.encoded();
@@ -19,15 +18,15 @@ record EntityLookup(EntityQuery query, Codec codec, int bytesMax) implements Int
 
     @Override
     public IndexedReply answer(ReadContext context) {
-        byte[] json = new EntityDocuments(context.replica(), codec, bytesMax).answer(query);
+        byte[] json = query.answer(context.replica(), codec, bytesMax);
         return new IndexedReply(context.index(), new Reply.Replied(new Encoded(0, "json", json)));
     }
 
-    static byte[] jsonOf(IndexedReply result) {
+    byte[] jsonOf(IndexedReply result) {
         if (result.reply() instanceof Reply.Replied replied) {
             return replied.value().bytes();
         }
-        throw new DeclinedException("A member cannot show entities, which needs 0.4.0 or later. "
-                + (result.reply() instanceof Reply.Declined declined ? declined.reason() : ""));
+        throw new DeclinedException(
+                query.needs() + " " + (result.reply() instanceof Reply.Declined declined ? declined.reason() : ""));
     }
 }

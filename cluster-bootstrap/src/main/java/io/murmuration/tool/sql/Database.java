@@ -1,0 +1,157 @@
+package io.murmuration.tool.sql;
+
+import io.murmuration.tool.cli.CommandException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Driver;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** A DuckDB file with a copy of a service's data. A query cannot change it, or reach any other file or the network. */
+public record Database(Driver driver, Path file, Path scratch, String memory) {
+    private static final int THREADS_MAX = 4;
+
+    /** A remark on the whole copy, or on a table. */
+    public record Note(String table, String text) {}
+
+    /** What the copy is of. */
+    public record Origin(String description, Instant taken, List<Note> notes) {}
+
+    /** Whether a file begins like a database. */
+    public static boolean isOne(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            return false;
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            return new String(in.readNBytes(12), StandardCharsets.ISO_8859_1).startsWith("DUCK", 8);
+        }
+    }
+
+    static String name(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
+    static String text(String text) {
+        return "'" + text.replace("'", "''") + "'";
+    }
+
+    /** Appends underscores until a name differs from all that are used, in more than case. */
+    public static String unused(String wanted, Set<String> used) {
+        String name = wanted;
+        while (!used.add(name.toLowerCase(Locale.ROOT))) {
+            name += "_";
+        }
+        return name;
+    }
+
+    /** Finds a mistake in a query before its data is copied. It only parses it. */
+    public static void requireSyntax(Driver driver, String query) throws SQLException {
+        try (java.sql.Connection connection = driver.connect("jdbc:duckdb:", new Properties());
+                PreparedStatement parse = connection.prepareStatement(
+                        "SELECT parsed->>'error_type', parsed->>'error_message' FROM (SELECT json_serialize_sql(?::VARCHAR) AS parsed)")) {
+            parse.setString(1, query);
+            try (ResultSet row = parse.executeQuery()) {
+                if (row.next() && "parser".equals(row.getString(1))) {
+                    throw new SQLException("Parser Error: " + row.getString(2));
+                }
+            }
+        }
+    }
+
+    private java.sql.Connection open(boolean readOnly) throws SQLException {
+        Properties options = new Properties();
+        options.putAll(Map.of(
+                "duckdb.read_only",
+                Boolean.toString(readOnly),
+                "jdbc_stream_results",
+                "true",
+                "autoinstall_known_extensions",
+                "false",
+                "autoload_known_extensions",
+                "false",
+                "memory_limit",
+                memory,
+                "threads",
+                Integer.toString(Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors())),
+                "temp_directory",
+                scratch.resolve("spilled").toString()));
+        if (file.toString().contains(";")) {
+            throw CommandException.unusable("DuckDB cannot open a path with a semicolon, such as " + file + ".");
+        }
+        return driver.connect("jdbc:duckdb:" + file.toAbsolutePath(), options);
+    }
+
+    /** Creates the file from closed tables, and deletes theirs. */
+    public void create(String description, Instant taken, List<String> notes, Collection<TableFile> tables)
+            throws SQLException, IOException {
+        try (java.sql.Connection connection = open(false);
+                Statement sql = connection.createStatement()) {
+            sql.execute("SET TimeZone = 'UTC'");
+            sql.execute("CREATE SCHEMA murmuration");
+            sql.execute("CREATE TABLE murmuration.origin AS SELECT " + text(description) + " AS description, "
+                    + text(taken.toString()) + " AS taken");
+            sql.execute("CREATE TABLE murmuration.notes (subject VARCHAR, note VARCHAR)");
+            try (PreparedStatement insert =
+                    connection.prepareStatement("INSERT INTO murmuration.notes VALUES (?, ?)")) {
+                for (Note note : Stream.concat(
+                                notes.stream().map(text -> new Note("", text)),
+                                tables.stream()
+                                        .flatMap(table -> table.notes.stream().map(text -> new Note(table.name, text))))
+                        .toList()) {
+                    insert.setString(1, note.table());
+                    insert.setString(2, note.text());
+                    insert.execute();
+                }
+            }
+            for (TableFile table : tables) {
+                sql.execute(table.statement());
+                Files.delete(table.file);
+            }
+        }
+    }
+
+    /** Passes on what the copy is of, and then prints the result of a query. */
+    public void query(String query, Consumer<Origin> origin, ResultPrinter printer) throws SQLException {
+        try (java.sql.Connection connection = open(true);
+                Statement sql = connection.createStatement()) {
+            sql.execute("SET TimeZone = 'UTC'; SET enable_external_access = false; SET lock_configuration = true");
+            origin.accept(originIn(sql));
+            if (!sql.execute(query)) {
+                throw CommandException.unusable("The last statement has no result. End with a query.");
+            }
+            try (ResultSet rows = sql.getResultSet()) {
+                printer.print(rows);
+            }
+        }
+    }
+
+    private Origin originIn(Statement sql) throws SQLException {
+        List<Note> notes = new ArrayList<>();
+        try (ResultSet rows = sql.executeQuery("FROM murmuration.notes")) {
+            while (rows.next()) {
+                notes.add(new Note(rows.getString(1), rows.getString(2)));
+            }
+        } catch (SQLException foreign) {
+            throw CommandException.unusable(file + " was not written by murmuration sql --save.");
+        }
+        try (ResultSet row = sql.executeQuery("FROM murmuration.origin")) {
+            row.next();
+            return new Origin(row.getString(1), Instant.parse(row.getString(2)), notes);
+        }
+    }
+}

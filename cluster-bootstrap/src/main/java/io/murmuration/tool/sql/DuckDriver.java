@@ -1,0 +1,54 @@
+package io.murmuration.tool.sql;
+
+import io.murmuration.tool.cli.CommandException;
+import io.murmuration.tool.cli.ShellWords;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.sql.Driver;
+import java.util.List;
+import java.util.Objects;
+import java.util.ResourceBundle;
+import org.jspecify.annotations.Nullable;
+
+/** Finds DuckDB's driver. The tool does not contain it, because nodes carry the tool. */
+public final class DuckDriver {
+    private static final String CLASS = "org.duckdb.DuckDBDriver";
+
+    private DuckDriver() {}
+
+    /** Tries the given jar, or else the class path and the directory of the tool's jar. */
+    public static Driver load(@Nullable Path given) throws IOException {
+        String version = ResourceBundle.getBundle("murmuration.build").getString("duckdb.version");
+        ClassLoader own = DuckDriver.class.getClassLoader();
+        Path directory = directoryOfTool();
+        Path jar = given != null ? given : directory.resolve("duckdb_jdbc-" + version + ".jar");
+        try {
+            // It is never closed, because the native library stays loaded.
+            ClassLoader loader = given == null && own.getResource(CLASS.replace('.', '/') + ".class") != null
+                    ? own
+                    : new URLClassLoader(new URL[] {jar.toUri().toURL()}, ClassLoader.getPlatformClassLoader());
+            return (Driver) loader.loadClass(CLASS).getConstructor().newInstance();
+        } catch (ReflectiveOperationException missing) {
+            throw CommandException.unusable("SQL needs DuckDB's driver, which is not at " + jar
+                    + ". Name its jar with --driver,"
+                    + " or fetch it with: mvn -q dependency:copy -Dartifact=org.duckdb:duckdb_jdbc:" + version + " "
+                    + ShellWords.join(List.of("-DoutputDirectory=" + directory)));
+        }
+    }
+
+    private static Path directoryOfTool() {
+        try {
+            return Objects.requireNonNull(Path.of(DuckDriver.class
+                            .getProtectionDomain()
+                            .getCodeSource()
+                            .getLocation()
+                            .toURI())
+                    .getParent());
+        } catch (URISyntaxException | RuntimeException notAFile) {
+            return Path.of("").toAbsolutePath();
+        }
+    }
+}

@@ -1,0 +1,296 @@
+package io.murmuration.tool;
+
+import static io.murmuration.tool.AdminNodes.result;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.murmuration.Group;
+import io.murmuration.GroupClient;
+import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.machine.RowCount;
+import io.murmuration.tool.Contacts.Call;
+import io.murmuration.tool.Contacts.Contact;
+import io.murmuration.tool.Contacts.Credit;
+import io.murmuration.tool.Contacts.Show;
+import io.murmuration.tool.Contacts.WithCalls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code send}, {@code top} and counts on one real node. */
+@Tag("extended")
+@Tag("parallel")
+final class SendIT {
+    @TempDir
+    static Path root;
+
+    private static AdminNodes nodes;
+    private static MurmurationNode node;
+    private static GroupClient crm;
+    private static Instant started;
+
+    @BeforeAll
+    static void start() throws IOException {
+        started = Instant.now();
+        nodes = new AdminNodes(root, "n1");
+        node = nodes.start("n1", nodes.seedOption(), "-Dmurmuration.admin.commands=Call,Note,Repair,FillCountry");
+        crm = node.start(Contacts.service(1));
+        nodes.run("n1", "shards --wait").exits(0);
+    }
+
+    @AfterAll
+    static void stop() {
+        nodes.close();
+    }
+
+    private static CommandRun send(String type, String run, String text, Object... options) throws IOException {
+        Path file = Files.writeString(root.resolve(run + ".txt"), text);
+        List<Object> all = new ArrayList<>(List.of(type, file, "--run", run, "--results", resultsOf(run)));
+        all.addAll(List.of(options));
+        return nodes.run("n1", all.contains("--group") ? "send" : "send --service crm", all.toArray());
+    }
+
+    private static Path resultsOf(String run) {
+        return root.resolve(run + ".results");
+    }
+
+    private static List<String> outcomesOf(String run) throws IOException {
+        return Files.readAllLines(resultsOf(run)).stream()
+                .filter(line -> line.startsWith("{\"line\""))
+                .toList();
+    }
+
+    private static Contact show(String key) {
+        return result(crm.query(new Show(key)));
+    }
+
+    private static String calls(String key, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(call -> key + "," + call + "\n")
+                .collect(Collectors.joining("", "contact,expected\n", ""));
+    }
+
+    @Test
+    void keepsTheOrderOfAnEntityAndAppliesNothingTwiceEvenWithoutItsFiles() throws IOException {
+        assertThat(send("Call", "order", calls("a/order", 60)).exits(0).out()).contains("60 lines: 60 applied");
+        assertThat(outcomesOf("order")).hasSize(60).last().asString().contains("\"line\":61", "\"reply\":60");
+
+        send("Call", "order", calls("a/order", 60)).exits(0);
+        Files.delete(resultsOf("order"));
+        assertThat(send("Call", "order", calls("a/order", 60)).exits(2).err()).contains("Put it back");
+        Files.delete(root.resolve("order.results.input"));
+        send("Call", "order", calls("a/order", 60)).exits(0);
+
+        assertThat(show("a/order").calls()).isEqualTo(60);
+    }
+
+    @Test
+    void aRunKeepsTheInputThatItBeganWith() throws IOException {
+        send("Call", "kept", calls("a/kept", 1)).exits(0);
+
+        assertThat(send("Call", "kept", calls("a/kept", 3)).exits(1).out())
+                .contains("2 lines of this input are not part of the run");
+        assertThat(send("Note", "kept", "").exits(2).err()).contains("which sends Call to crm");
+        assertThat(show("a/kept").calls()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLineThatWasInFlightIsRepeatedOnlyWithItsKey(boolean keyed) throws IOException {
+        String run = "flight-" + keyed;
+        Object[] options = keyed ? new Object[0] : new Object[] {"--no-keys"};
+        send("Call", run, calls("a/" + run, 1), options).exits(0);
+        // The process has died while it wrote the outcome.
+        String results = Files.readString(resultsOf(run));
+        Files.writeString(resultsOf(run), results.substring(0, results.length() - 5));
+
+        CommandRun again = send("Call", run, calls("a/" + run, 1), options).exits(keyed ? 0 : 5);
+
+        assertThat(again.out())
+                .contains(keyed ? "1 applied, 0 rejected, 0 unknown" : "0 applied, 0 rejected, 1 unknown");
+        assertThat(show("a/" + run).calls()).isEqualTo(1);
+    }
+
+    @Test
+    void aLineWhoseKeyMayHaveExpiredIsNotRepeated() throws IOException {
+        send("Call", "expired", calls("a/expired", 1)).exits(0);
+        Files.writeString(
+                resultsOf("expired"),
+                "{\"sending\":[0],\"time\":\"" + Instant.now().minus(Duration.ofDays(2)) + "\"}\n");
+
+        assertThat(send("Call", "expired", calls("a/expired", 1)).exits(5).out())
+                .contains("1 unknown");
+    }
+
+    @Test
+    void aLineIsNotRepeatedIfALowerLimitMayHaveEvictedItsKey() throws IOException {
+        send("Call", "raised", calls("a/raised", 1)).exits(0);
+        Path input = root.resolve("raised.results.input");
+        Files.writeString(input, Files.readString(input).replaceAll("\"limitBytes\":\\d+", "\"limitBytes\":1"));
+        Files.writeString(resultsOf("raised"), "{\"sending\":[0],\"time\":\"" + started.minusSeconds(1) + "\"}\n");
+
+        assertThat(send("Call", "raised", calls("a/raised", 1)).exits(5).out()).contains("1 unknown");
+    }
+
+    @Test
+    void oneInvalidLineSendsNothing() throws IOException {
+        String lines = calls("a/invalid", 1) + "a/invalid,1.5\n,2\na/invalid,\n";
+
+        assertThat(send("Call", "invalid", lines).exits(2).err())
+                .contains(
+                        "line 3: Field expected",
+                        "line 4: The key",
+                        "line 5: The field expected has no value",
+                        "nothing was sent");
+        assertThat(send("Call", "invalid", "{\"contact\":\"a/invalid\",\"expected\":0,\"x\":1}")
+                        .exits(2)
+                        .err())
+                .contains("no field x");
+        assertThat(show("a/invalid")).isEqualTo(Contacts.NONE);
+        assertThat(resultsOf("invalid")).doesNotExist();
+    }
+
+    @Test
+    void onlyTheAllowedTypesAreAccepted() throws IOException {
+        for (String type : List.of("Credit", "Maintenance", "Nothing")) {
+            assertThat(send(type, "refused", "contact,calls\na/refused,1\n")
+                            .exits(1)
+                            .err())
+                    .contains("murmuration.admin.commands on this node allows [Call, FillCountry, Note, Repair]");
+        }
+    }
+
+    @Test
+    void readsFilesAsPeopleSaveThem() throws IOException {
+        List<String> files = List.of(
+                "\uFEFFContact, Text, Amount, Day, Parts\r\na/n, \"Ann, Bo\", \u221212.50, 4 Mar 1985, \"[1,2]\"\r\n",
+                "Our notes\n\nparts;day;amount;text;contact\n[1,2];1985/03/04;-12.50;Ann, Bo;a/n\n\n",
+                "[{\"contact\":\"a/n\",\"text\":\"Ann, Bo\",\n\"amount\":-12.50,\"day\":\"March 4, 1985\",\"parts\":[1,2]}]");
+        for (int at = 0; at < files.size(); at++) {
+            send("Note", "saved" + at, files.get(at)).exits(0);
+            assertThat(outcomesOf("saved" + at))
+                    .singleElement()
+                    .asString()
+                    .contains("\"Ann, Bo|-12.50|1985-03-04|[1, 2]\"");
+        }
+        for (String doubtful : List.of(
+                "a/n;x;1.250;1985-03-04", "a/n;x;1;03/04/1985", "a/n; x; 1; 1985-03-04", "a/n;NULL;1;1985-03-04")) {
+            send("Note", "doubtful", "contact;text;amount;day\n" + doubtful + "\n")
+                    .exits(2);
+        }
+    }
+
+    @Test
+    void aDryRunShowsEachOutcomeAndChangesNothing() throws IOException {
+        CommandRun dry = send("Call", "dry", "contact,expected\na/dry,0\nb/dry,7\n", "--dry-run")
+                .exits(1);
+
+        assertThat(dry.err()).contains("Line 3 would be rejected: It has 0 calls.");
+        assertThat(outcomesOf("dry")).hasSize(2).first().asString().contains("\"applied\"", "\"reply\":1");
+        assertThat(show("a/dry")).isEqualTo(Contacts.NONE);
+    }
+
+    @Test
+    void stopsAfterTooManyRejectionsAndContinuesOnRequest() throws IOException {
+        String lines = "contact,expected\n" + "a/wrong,9\n".repeat(100);
+
+        assertThat(send("Call", "wrong", lines).exits(1).out())
+                .contains("15 rejected", "85 not applied", "--max-rejections");
+        assertThat(send("Call", "wrong", lines, "--max-rejections", 100)
+                        .exits(1)
+                        .out())
+                .contains("100 rejected");
+    }
+
+    @Test
+    void refusesARunWhoseKeysWouldEvictThoseOfCallers() throws IOException {
+        var small = node.start(Group.of(
+                "small",
+                Contacts.builder().retainingKeys(Duration.ofDays(1), 8_192).build()));
+        result(small.ask("mine", new Call("a/caller", 0), AdminNodes.LONG));
+        await().atMost(AdminNodes.LONG)
+                .until(() -> send("Call", "full", calls("a/full", 50), "--group", "small", "--dry-run")
+                        .err()
+                        .contains("--no-keys"));
+
+        assertThat(send("Call", "full-keys", calls("a/full", 50), "--group", "small")
+                        .exits(1)
+                        .err())
+                .contains("Nothing was sent");
+        send("Call", "full-keys", calls("a/full", 50), "--group", "small", "--no-keys")
+                .exits(0);
+
+        assertThat(result(small.ask("mine", new Call("a/caller", 0)))).isEqualTo(1);
+    }
+
+    @Test
+    void repairsAndBackfillsWhatAQuerySelects() throws IOException {
+        List.of("fix/1", "fix/2", "fix/3").forEach(key -> result(crm.ask(new Credit(key, 5))));
+        String stale = """
+                select _key as contact, _value as expected, json_merge_patch(_value, '{"region": "eu"}') as next
+                from entities where region = 'r4'
+                """;
+        String repairs = nodes.run("n1", "sql --service crm --partition fix --format jsonl", stale)
+                .exits(0)
+                .out();
+        result(crm.ask(new Credit("fix/2", 1)));
+
+        assertThat(send("Repair", "repair", repairs).exits(1).out()).contains("2 applied, 1 rejected");
+        String fills = nodes.run(
+                        "n1",
+                        "sql --service crm --format csv",
+                        "select _key as contact, 'FR' as country from entities where country is null and region = 'eu'")
+                .exits(0)
+                .out();
+        send("FillCountry", "fill", fills + "fix/gone,FR\n").exits(0);
+
+        assertThat(Stream.of("fix/1", "fix/2", "fix/gone").map(SendIT::show))
+                .containsExactly(
+                        new Contact("eu", 5, Optional.of("FR"), ""),
+                        new Contact("r4", 6, Optional.empty(), ""),
+                        Contacts.NONE);
+    }
+
+    @Test
+    void aWaitEndsWhenTheCountOfAllShardsIsReached() {
+        var waiting = crm.await(new WithCalls(1_000), count -> count.value() == 9, AdminNodes.LONG);
+        IntStream.range(0, 9).forEach(tenant -> result(crm.ask(new Credit("count" + tenant + "/x", 1_000))));
+
+        assertThat(result(waiting)).isEqualTo(new RowCount(9, true));
+        assertThat(crm.await(new WithCalls(1_000), count -> false, Duration.ofMillis(1_500)))
+                .failsWithin(AdminNodes.LONG)
+                .withThrowableThat()
+                .withCauseInstanceOf(TimeoutException.class);
+    }
+
+    @Test
+    void topShowsAContendedKeyAlthoughItsCommandsAreRejected() {
+        var top = CompletableFuture.supplyAsync(
+                () -> nodes.run("n1", "top --service crm --seconds 2"), task -> new Thread(task).start());
+        for (int count = 0; !top.isDone(); count++) {
+            result(crm.ask(new Call(count % 4 == 0 ? "cold/" + count : "hot/\u001b[2J", -1))
+                    .exceptionally(rejected -> 0L));
+        }
+
+        assertThat(top.join().exits(0).out())
+                .containsPattern("SHARE\\R- +hot/\\\\u001b\\[2J +\\d +\\d+ +[78]\\d\\.\\d%")
+                .containsPattern("SHARE\\Rhot +\\d +\\d+ .*\\Rcold ");
+    }
+}

@@ -1,0 +1,13 @@
+package io.murmuration.machine;
+
+/**
+ * The number of rows in a {@link RowRange}.
+ *
+ * @param value that number, or a lower bound of it
+ * @param exact false if counting has stopped at its limit, so that the range has more rows
+ * @since 0.6.0
+ */
+public record RowCount(long value, boolean exact) {
+    /** The most rows that one group or shard counts. */
+    public static final int LIMIT_MAX = 100_000;
+}

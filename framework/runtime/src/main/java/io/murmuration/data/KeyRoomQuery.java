@@ -1,0 +1,36 @@
+package io.murmuration.data;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.murmuration.codec.ValueJson;
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.tables.IdempotencyKeys;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.ManagedState;
+
+/**
+ * Asks how many bytes of idempotency keys a shard can add without dropping or refusing any, and how long it keeps one.
+ */
+public record KeyRoomQuery() implements OperatorQuery {
+    static final int SERIALIZER = -0x4B4559;
+
+    @Override
+    public Encoded encoded() {
+        return new Encoded(SERIALIZER, "", new byte[0]);
+    }
+
+    @Override
+    public byte[] answer(AppliedState<?> state, Codec codec, int bytesMax) {
+        IdempotencyKeys keys = state.managed().keys;
+        long limit = keys.retention().bytes() / 2;
+        IdempotencyKeys.Share largest = keys.largestShare();
+        ManagedState.Key oldest = largest == null ? keys.oldest() : largest.oldest();
+        // A tenth remains for the keys that callers add meanwhile.
+        return ValueJson.bytesOf(JsonNodeFactory.instance
+                .objectNode()
+                .put("bytes", Math.max(0, limit - limit / 10 - keys.keyBytes()))
+                .put("limitBytes", limit)
+                .put("oldestMillis", oldest == null ? 0 : state.time().elapsedMillis() - oldest.elapsedMillis())
+                .put("millis", keys.retention().millis()));
+    }
+}

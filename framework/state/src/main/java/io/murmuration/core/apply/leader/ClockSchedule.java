@@ -1,0 +1,61 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.apply.ManagedTables;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.time.Deadline;
+
+/**
+ * Decides when the leader fires the timers that have a wall-clock time, one wave after the other. They need no elapsed
+ * time, so a group that waits only for them appends nothing. Not thread-safe.
+ */
+public final class ClockSchedule {
+    private static final int WAVE_MAX = 1_024;
+
+    private final AppliedState<?> state;
+
+    /** What {@code EntryCounts#clockTicks} will be when the last wave is applied. */
+    private long requested;
+
+    private long wakeAt = Deadline.NEVER;
+
+    /** Starts once the leader's first entry is applied, so that all later entries are its own. */
+    ClockSchedule(AppliedState<?> state) {
+        this.state = state;
+        this.requested = state.counts().clockTicks();
+    }
+
+    /** Whether no such timer may fire at this time, because the earliest is implausibly late and was not released. */
+    static boolean isTooLate(ManagedTables tables, long clockMillis) {
+        long sinceRelease = clockMillis - tables.releasedAtMillis;
+        return tables.hasImplausibleTimer(clockMillis) && (sinceRelease < 0 || sinceRelease > LogTime.LATE_MILLIS_MAX);
+    }
+
+    /** Returns how many entries must be appended now. */
+    int step(long now, long millis, boolean paused) {
+        wakeAt = Deadline.NEVER;
+        ManagedTables tables = state.managed();
+        ManagedState.Timer first = tables.timers.firstOnClock();
+        if (first == null || paused || isOutstanding()) {
+            return 0;
+        }
+        long clock = state.time().at(millis).clockMillis();
+        int wanted = isTooLate(tables, clock) ? 0 : tables.timers.dueOnClock(clock, WAVE_MAX);
+        if (wanted == 0) {
+            // The wall clock may be set meanwhile, which the monotonic one does not show.
+            long wait = first.dueMillis() > clock ? first.dueMillis() - millis : TickSchedule.IDLE_MILLIS;
+            wakeAt = Deadline.after(now, Math.min(wait, TickSchedule.IDLE_MILLIS) * 1_000_000);
+        }
+        requested += wanted;
+        return wanted;
+    }
+
+    boolean isOutstanding() {
+        return requested > state.counts().clockTicks();
+    }
+
+    long wakeAt() {
+        return wakeAt;
+    }
+}
