@@ -3,8 +3,10 @@ package io.murmuration.compatibility.life;
 import io.murmuration.http.HttpApi;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.RowCount;
 import io.murmuration.machine.RowPage;
 import io.murmuration.sharding.ShardedGroup;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -15,6 +17,9 @@ import java.util.function.Function;
  */
 public interface Application {
     String NAME = "shop";
+
+    /** The wall-clock time of each order's long timer. */
+    Instant LATE = Instant.parse("2999-01-01T00:00:00Z");
 
     /** A price. The tag names the optional field that is set, and the currency an added constant; 0 means none. */
     record Money(int cents, int tag, int currency) {
@@ -49,6 +54,8 @@ public interface Application {
 
     /** Reads the table if the index is empty, and the whole index if the mail is. */
     record Orders(String index, String mail, Optional<String> next) implements Query<Lines> {}
+
+    record OrderCount(Orders orders) implements Query<RowCount> {}
 
     record Notes(int table, Optional<String> next) implements Query<Lines> {}
 

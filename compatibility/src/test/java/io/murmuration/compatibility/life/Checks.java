@@ -12,6 +12,7 @@ import io.murmuration.Status;
 import io.murmuration.compatibility.life.Application.Lines;
 import io.murmuration.compatibility.life.Release.MailIndex;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.RowCount;
 import io.murmuration.projection.Projection;
 import io.murmuration.projection.Projection.ShardStatus;
 import java.time.Duration;
@@ -35,7 +36,7 @@ final class Checks {
     /** What callers have written must be right at the first attempt. */
     void data(Node node) {
         Model model = life.model;
-        list(node, next -> new Application.Orders("", "", next), model.orderLines(false, ""));
+        orders(node, "", "");
         life.tenants.checkBalances(node);
         model.spent.forEach((customer, spent) -> value(node, new Application.Spent(customer), spent));
         for (int table : shared(node, release -> release.notes.keySet())) {
@@ -79,13 +80,7 @@ final class Checks {
                 ? "none"
                 : model.orders.get(model.orders.firstKey()).mail();
         for (MailIndex index : node.release().liveIndices()) {
-            reads.put(
-                    index.name(),
-                    () -> Stream.of(mail, "")
-                            .forEach(wanted -> list(
-                                    node,
-                                    next -> new Application.Orders(index.name(), wanted, next),
-                                    model.orderLines(true, wanted))));
+            reads.put(index.name(), () -> Stream.of(mail, "").forEach(wanted -> orders(node, index.name(), wanted)));
         }
         Map<String, String> refusals = new TreeMap<>();
         reads.forEach((name, read) -> {
@@ -160,6 +155,14 @@ final class Checks {
             assertThat(comparison.differing()).as("%s", comparison).isEmpty();
             assertThat(comparison.unanswered()).as("%s", comparison).isEmpty();
         }
+    }
+
+    /** Lists and counts the orders of the table, or of an index. */
+    private void orders(Node node, String index, String mail) {
+        List<String> expected = life.model.orderLines(!index.isEmpty(), mail);
+        list(node, next -> new Application.Orders(index, mail, next), expected);
+        var count = new Application.OrderCount(new Application.Orders(index, mail, Optional.empty()));
+        WrongAnswer.unlessEqual(node, count, node.query(count), new RowCount(expected.size(), true));
     }
 
     private static void value(Node node, Query<Integer> query, int expected) {

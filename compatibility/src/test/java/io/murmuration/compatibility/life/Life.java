@@ -127,6 +127,7 @@ final class Life {
         tenants.retry();
         checks.replicas();
         archiving.keepUp();
+        SqlChecks.compare(this);
         beforePreviousStep = before;
     }
 

@@ -96,6 +96,14 @@ final class Model {
         return orders.size() - imported.size() + cards.timers.size();
     }
 
+    /** The names of the timers with a wall-clock time. */
+    List<String> lateTimers() {
+        return orders.keySet().stream()
+                .filter(id -> !imported.contains(id))
+                .map("late-"::concat)
+                .toList();
+    }
+
     /** Each upgrade command adds a cent to one product. */
     void upgrade(int to, List<Integer> repairs) {
         repairs.stream().filter(at -> at > version && at <= to).forEach(at -> revenue.merge("p0", 1, Integer::sum));
