@@ -78,19 +78,23 @@ final class ImportBenchmark implements Callable<Integer> {
                 large / small);
     }
 
+    static void writeRows(Path csv, int count) throws IOException {
+        try (Writer out = Files.newBufferedWriter(csv)) {
+            out.write("key,balance,note\n");
+            for (int row = 0; row < count; row++) {
+                out.write("k" + Integer.toHexString(row * 0x9E3779B1) + ",1,\""
+                        + EntityNode.randomText(EntityNode.VALUE_BYTES).replace("\"", "\"\"") + "\"\n");
+            }
+        }
+    }
+
     /** Includes the start of the JVM. */
     private double importSeconds(int count) throws IOException, InterruptedException {
         Path csv = Files.createTempFile("import", ".csv");
         Path backup = Path.of(csv + ".backup");
         double[] seconds = new double[repeat];
         try {
-            try (Writer out = Files.newBufferedWriter(csv)) {
-                out.write("key,balance,note\n");
-                for (int row = 0; row < count; row++) {
-                    out.write("k" + Integer.toHexString(row * 0x9E3779B1) + ",1,\""
-                            + EntityNode.randomText(EntityNode.VALUE_BYTES).replace("\"", "\"\"") + "\"\n");
-                }
-            }
+            writeRows(csv, count);
             for (int round = 0; round < repeat; round++) {
                 long start = System.nanoTime();
                 Process process = new ProcessBuilder(
