@@ -37,7 +37,8 @@ final class PipelineIT {
     /** The query selects all of them again, with other lines, after some have been corrected. */
     private static final String PIPELINE = """
             murmuration() { "$JAVA" -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 %s "$@"; }
-            murmuration sql --format jsonl "select _key as contact, calls + 9 as calls from entities where _partition <> 'load'" |
+            murmuration sql --format jsonl "select _key as contact, calls + 9 as calls
+                from entities where _partition <> 'load'" |
                 murmuration send Credit - --run credit
             """.formatted(MurmurationCommand.class.getName());
 

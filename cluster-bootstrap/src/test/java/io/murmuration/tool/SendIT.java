@@ -182,7 +182,8 @@ final class SendIT {
         List<String> files = List.of(
                 "\uFEFFContact, Text, Amount, Day, Parts\r\na/n, \"Ann, Bo\", \u221212.50, 4 Mar 1985, \"[1,2]\"\r\n",
                 "Our notes\n\nparts;day;amount;text;contact\n[1,2];1985/03/04;-12.50;Ann, Bo;a/n\n\n",
-                "[{\"contact\":\"a/n\",\"text\":\"Ann, Bo\",\n\"amount\":-12.50,\"day\":\"March 4, 1985\",\"parts\":[1,2]}]");
+                "[{\"contact\":\"a/n\",\"text\":\"Ann, Bo\",\n\"amount\":-12.50,\"day\":\"March 4,"
+                        + " 1985\",\"parts\":[1,2]}]");
         for (int at = 0; at < files.size(); at++) {
             send("Note", "saved" + at, files.get(at)).exits(0);
             assertThat(outcomesOf("saved" + at))

@@ -194,19 +194,18 @@ final class SqlIT {
 
     @Test
     void valuesAndSumsAreExact() {
-        assertThat(
-                        jsonl(
-                                "select sum(exact) as exact, sum(whole) as whole, (select sum(value) from numbers) as rows from entities"))
-                .isEqualTo(
-                        "{\"exact\":883406386745030.305,\"whole\":18446744073709551614,\"rows\":368934881474191032280}");
-        assertThat(
-                        jsonl(
-                                "select real, small, id, time, day, local, epoch_ms(pause) as ms, tier, note, parts, links, payment, tree from entities where _key = 'a'"))
+        assertThat(jsonl("select sum(exact) as exact, sum(whole) as whole, (select sum(value) from"
+                        + " numbers) as rows from entities"))
+                .isEqualTo("{\"exact\":883406386745030.305,"
+                        + "\"whole\":18446744073709551614,\"rows\":368934881474191032280}");
+        assertThat(jsonl("select real, small, id, time, day, local, epoch_ms(pause) as ms, tier, note,"
+                        + " parts, links, payment, tree from entities where _key = 'a'"))
                 .isEqualTo("""
                         {"real":0.1,"small":1.1,"id":"ID","time":"2030-01-31T12:00:00.123456Z","day":"1500-03-04",\
                         "local":"2030-03-31T02:30:00","ms":1500,"tier":"GOLD","note":null,\
                         "parts":[{"name":"p","price":1.50,"until":"infinity"},{"name":"q","price":10.00,"until":null}],\
-                        "links":{"self":"ID"},"payment":["Card",{"token":"ID"}],"tree":{"children":[{"size":1,"children":[]}],"size":2}}\
+                        "links":{"self":"ID"},"payment":["Card",{"token":"ID"}],\
+                        "tree":{"children":[{"size":1,"children":[]}],"size":2}}\
                         """.replace("ID", ID.toString()));
         assertThat(jsonl("select _type, token from payments where _key = 'a' order by _row"))
                 .isEqualTo("{\"_type\":\"Card\",\"token\":\"" + ID + "\"}\n{\"_type\":\"Cash\",\"token\":null}");
@@ -240,9 +239,8 @@ final class SqlIT {
 
     @Test
     void showsPendingWork() {
-        assertThat(
-                        jsonl(
-                                "select _key, name, due, wall_clock, state, _type, _value->>'id' as id from _timers where _key <> 'b'"))
+        assertThat(jsonl("select _key, name, due, wall_clock, state, _type, _value->>'id' as id from"
+                        + " _timers where _key <> 'b'"))
                 .isEqualTo("{\"_key\":\"a\",\"name\":\"wake\",\"due\":\"2030-01-31T12:00:00.124Z\",\"wall_clock\":true,"
                         + "\"state\":\"scheduled\",\"_type\":\"Wake\",\"id\":\"" + ID + "\"}");
         assertThat(jsonl("select list(_value->>'to' order by _key) as mails from _effects"))
@@ -321,7 +319,8 @@ final class SqlIT {
             assertThat(CommandRun.of(
                                     "sql",
                                     backup,
-                                    "select count(*) as n from _timers where wall_clock and due = '2030-01-31 12:00:00.124Z'",
+                                    "select count(*) as n from _timers where wall_clock and due = '2030-01-31"
+                                            + " 12:00:00.124Z'",
                                     "--json")
                             .exits(0)
                             .json()

@@ -202,7 +202,8 @@ final class BackupTables implements Closeable {
     private Map<String, String> columnsOf(String relation) {
         String own = switch (relation) {
             case " " + TIMERS ->
-                "kind VARCHAR,_key VARCHAR,name VARCHAR,due TIMESTAMPTZ,wall_clock BOOLEAN,state VARCHAR,reason VARCHAR";
+                "kind VARCHAR,_key VARCHAR,name VARCHAR,due TIMESTAMPTZ,wall_clock BOOLEAN,state VARCHAR,"
+                        + "reason VARCHAR";
             case " " + EFFECTS -> "kind VARCHAR,_key VARCHAR,name VARCHAR,id UUID,emitted TIMESTAMPTZ";
             default -> StoredRelations.isKind(relation) ? "_key VARCHAR" : "_key VARCHAR,_row VARCHAR";
         };

@@ -135,7 +135,8 @@ final class CommandFile {
                 throw new BadField(
                         name,
                         cell
-                                + " may stand for a missing value. Leave the cell empty, or if it is text, use JSON Lines.");
+                                + " may stand for a missing value. Leave the cell empty, or if it is text, use"
+                                + " JSON Lines.");
             } else if (!name.isEmpty() && fields.put(name, cell == null ? "null" : JsonLines.quoted(cell)) != null) {
                 throw new BadField(name, "It occurs twice.");
             }

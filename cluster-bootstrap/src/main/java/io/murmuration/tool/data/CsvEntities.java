@@ -149,7 +149,8 @@ final class CsvEntities {
             if (doubtsSpaces && column > 0) {
                 throw new BadField(
                         header.names().get(column),
-                        "The file has a space after each separator, except in its header. To drop these spaces, add them to the header too. To keep them, pass "
+                        "The file has a space after each separator, except in its header. To drop these spaces,"
+                                + " add them to the header too. To keep them, pass "
                                 + options.advice("--format", "csv") + ".");
             }
             return cell(column);

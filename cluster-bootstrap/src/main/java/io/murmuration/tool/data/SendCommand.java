@@ -64,9 +64,8 @@ public final class SendCommand extends StoreCommand {
     @Option(
             names = "--results",
             paramLabel = "FILE",
-            description =
-                    "Gets the outcome of each line. The input is kept in FILE.input. Default: NAME.results.jsonl, or for a dry run"
-                            + " NAME.dry-run.jsonl.")
+            description = "Gets the outcome of each line. The input is kept in FILE.input. Default:"
+                    + " NAME.results.jsonl, or for a dry run NAME.dry-run.jsonl.")
     private @Nullable Path results;
 
     @Option(names = "--dry-run", description = "Runs each line's fold on the current entities, and changes nothing.")
@@ -278,7 +277,8 @@ public final class SendCommand extends StoreCommand {
         }
         if (foreign > 0) {
             output.line(
-                    "%,d lines of this input are not part of the run, and were not sent. If they are still needed, choose another --run.",
+                    "%,d lines of this input are not part of the run, and were not sent. If they are still"
+                            + " needed, choose another --run.",
                     foreign);
         }
         output.document(Output.object()

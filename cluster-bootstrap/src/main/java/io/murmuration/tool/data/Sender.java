@@ -89,7 +89,8 @@ final class Sender {
             if (needed > keys) {
                 why = String.format(
                         Locale.ROOT,
-                        "The run needs %,d more idempotency keys in shard %d, which has room for %,d without dropping those of callers.",
+                        "The run needs %,d more idempotency keys in shard %d, which has room for %,d without"
+                                + " dropping those of callers.",
                         needed,
                         shard,
                         keys);

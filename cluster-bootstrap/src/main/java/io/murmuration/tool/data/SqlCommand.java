@@ -35,8 +35,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "sql",
         description = "Runs a query in DuckDB's SQL on a copy of the entities, tables, timers and effects of a running"
-                + " group or service, a backup, or an archive. Without a query, it lists the tables. The default timeout"
-                + " for taking the copy is 30m.",
+                + " group or service, a backup, or an archive. Without a query, it lists the tables. The"
+                + " default timeout for taking the copy is 30m.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  murmuration sql --url URL --save shop.duckdb",

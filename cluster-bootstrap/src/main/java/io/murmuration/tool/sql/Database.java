@@ -63,7 +63,8 @@ public record Database(Driver driver, Path file, Path scratch, String memory) {
     public static void requireSyntax(Driver driver, String query) throws SQLException {
         try (java.sql.Connection connection = driver.connect("jdbc:duckdb:", new Properties());
                 PreparedStatement parse = connection.prepareStatement(
-                        "SELECT parsed->>'error_type', parsed->>'error_message' FROM (SELECT json_serialize_sql(?::VARCHAR) AS parsed)")) {
+                        "SELECT parsed->>'error_type', parsed->>'error_message' FROM (SELECT"
+                                + " json_serialize_sql(?::VARCHAR) AS parsed)")) {
             parse.setString(1, query);
             try (ResultSet row = parse.executeQuery()) {
                 if (row.next() && "parser".equals(row.getString(1))) {

@@ -230,11 +230,15 @@ final class ManagedLog {
                 () -> what.get() + " in version " + fold.meta().version() + " instead of " + version + ".");
     }
 
-    private void pass(Entry entry, @Nullable Fold fold) {
-        time = time.at(entry.timeMillis());
+    private void advanceTo(long millis) {
+        time = time.at(millis);
         Timer earliest = model.nextTimer(ManagedModel.CLOCK);
         doubtsClock = earliest != null && time.clockMillis() - earliest.dueMillis() > LATE_MILLIS_MAX;
         model.expireKeys(time.elapsedMillis());
+    }
+
+    private void pass(Entry entry, @Nullable Fold fold) {
+        advanceTo(entry.timeMillis());
         state = schema.advanced(state, entry.index() - 1, entry.index());
         Payload payload = entry.payload().unevaluated();
         Reply.Aborted aborted = null;
