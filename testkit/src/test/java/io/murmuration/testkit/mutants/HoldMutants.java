@@ -58,7 +58,7 @@ final class HoldMutants {
                         .withJobs("HOLD")
                         .caughtBy("EFFECT_DELIVERED"),
                 Mutant.of("ticks overtake one that still parks its timer", "hold", "timers fire out of order")
-                        .patch(TASKS, "(parks && ticks.isOutstanding())", "false")
+                        .patch(TASKS, "(parks && (ticks.isOutstanding() || clock.isOutstanding()))", "false")
                         .caughtByUnitTest(RULES + "aTimerThatIsParkedAfterTheReleaseIsNotOvertaken"),
                 Mutant.of("a hold does not wait for projections", "hold", "one writes after it")
                         .patch(CHANGE, "work.contains(HeldWork.PROJECTIONS)", "false")
@@ -76,7 +76,7 @@ final class HoldMutants {
                         .caughtByUnitTest("io.murmuration.testkit.sim.scenario.RollingReleaseOfHoldTest"
                                 + "#workRunsOnceAndOnlyUnderALeaderWithoutTheHold"),
                 Mutant.of("ticks do not wait for released timers", "timers", "timers fire out of order")
-                        .patch(TASKS, "parks || resumes.hasHeld()", "parks")
+                        .patch(TASKS, "!(parks || resumes.hasHeld())", "!parks")
                         .caughtByUnitTest(ENTITIES + "aLaterTimerFiresAfterSeveralWavesOfReleasedOnes"),
                 Mutant.of("a hold lets parked timers resume", "timers", "a held timer fires")
                         .patch("core/apply/leader/TimerHold.java", "|| payload instanceof Payload.Resume ?", "?")
