@@ -192,7 +192,11 @@ final class SendIT {
                     .contains("\"Ann, Bo|-12.50|1985-03-04|[1, 2]\"");
         }
         for (String doubtful : List.of(
-                "a/n;x;1.250;1985-03-04", "a/n;x;1;03/04/1985", "a/n; x; 1; 1985-03-04", "a/n;NULL;1;1985-03-04")) {
+                "a/n;x;1.250;1985-03-04",
+                "a/n;x;1;03/04/1985",
+                "a/n; x; 1; 1985-03-04",
+                "a/n ;x;1;1985-03-04",
+                "a/n;NULL;1;1985-03-04")) {
             send("Note", "doubtful", "contact;text;amount;day\n" + doubtful + "\n")
                     .exits(2);
         }
@@ -214,6 +218,10 @@ final class SendIT {
 
         assertThat(send("Call", "wrong", lines).exits(1).out())
                 .contains("15 rejected", "85 not applied", "--max-rejections");
+        assertThat(send("Call", "wrong", lines.replaceFirst("a/wrong,9\n", ""))
+                        .exits(2)
+                        .err())
+                .contains("lacks lines");
         assertThat(send("Call", "wrong", lines, "--max-rejections", 100)
                         .exits(1)
                         .out())

@@ -15,6 +15,8 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -285,6 +287,24 @@ final class SqlIT {
         }
         assertThat(root).isDirectoryNotContaining("glob:**/written*");
         assertThat(Files.getPosixFilePermissions(copy)).hasSize(2);
+    }
+
+    @Test
+    void anErrorLateInAQueryPrintsNoRow() {
+        String query = "select (case when range <> 500000 then '1' else 'x' end)::int from range(600000)";
+
+        CommandRun run = CommandRun.of("sql", copy, query, "--format=jsonl").exits(2);
+
+        assertThat(run.err()).contains("Conversion Error");
+        assertThat(run.out()).isEmpty();
+    }
+
+    @Test
+    void aDatabaseThatIsNoSavedCopyIsNotReplaced() throws SQLException {
+        Path own = root.resolve("own.duckdb");
+        DriverManager.getConnection("jdbc:duckdb:" + own).close();
+
+        assertThat(nodes.run("n1", "sql --save", own).exits(2).err()).contains("was not written by");
     }
 
     @Test

@@ -98,7 +98,12 @@ final class CommandFields {
             }
             throw new BadValue("The field " + name + " has no value.");
         }
-        if (isText || !value.isTextual()) {
+        if (isText
+                && !separator.isEmpty()
+                && !value.asText().equals(value.asText().strip())) {
+            throw new BadValue("The field " + name
+                    + " begins or ends with a space. Remove that, or if it belongs to the" + " value, use JSON Lines.");
+        } else if (isText || !value.isTextual()) {
             return json;
         }
         String text = value.asText().strip();

@@ -60,9 +60,6 @@ final class CommandFile {
             throw CommandException.unusable(
                     in.file + " is neither JSON, nor CSV with a header that names any of the fields " + known
                             + ". Give murmuration sql the option --format jsonl.");
-        } else if (header.hasDoubtfulSpaces(in)) {
-            throw CommandException.unusable(in.file + " has a space after each separator, except in its header. To drop"
-                    + " these spaces, add them to the header too. To keep them, quote the values.");
         }
         in.skipFully(header.end());
         parser = header.format().parse(in);

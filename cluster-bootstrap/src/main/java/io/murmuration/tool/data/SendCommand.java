@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -147,7 +148,13 @@ public final class SendCommand extends StoreCommand {
                 .put("keys", !noKeys);
         try (SendRun run = new SendRun(written)) {
             boolean continues = run.hasBegun();
-            long foreign = continues ? compare(lines, run, header) : 0;
+            long foreign = continues
+                    ? compare(
+                            lines,
+                            run,
+                            header,
+                            Files.isRegularFile(in.file) && !file.toString().equals("-"))
+                    : 0;
             if (!continues
                     && !save(
                             in,
@@ -242,7 +249,7 @@ public final class SendCommand extends StoreCommand {
     }
 
     /** A query that runs again can give other lines for the same work. Returns how many are not part of the run. */
-    private long compare(CommandFile lines, SendRun run, ObjectNode header) throws IOException {
+    private long compare(CommandFile lines, SendRun run, ObjectNode header, boolean isEditable) throws IOException {
         JsonNode saved = run.header();
         if (!header.properties().stream().allMatch(field -> field.getValue().equals(saved.path(field.getKey())))) {
             throw CommandException.unusable(
@@ -253,11 +260,21 @@ public final class SendCommand extends StoreCommand {
         }
         Set<UUID> ids;
         try (Stream<SendRun.Saved> all = run.lines()) {
-            ids = all.map(each -> each.line().id()).collect(Collectors.toSet());
+            ids = all.map(each -> each.line().id()).collect(Collectors.toCollection(HashSet::new));
         }
         long foreign = 0;
         for (CommandFile.Line line = lines.next(); line != null; line = lines.next()) {
-            foreign += ids.contains(line.id()) ? 0 : 1;
+            foreign += ids.remove(line.id()) ? 0 : 1;
+        }
+        try (Stream<SendRun.Saved> all = run.lines()) {
+            if (isEditable
+                    && all.anyMatch(each ->
+                            !run.isFinished(each) && ids.contains(each.line().id()))) {
+                throw CommandException.unusable(
+                        file + " lacks lines that this run has yet to send, so nothing was sent."
+                                + " To finish the original lines, pass /dev/null as the file. Otherwise remove the lines that "
+                                + run.results + " lists as applied or unknown, and send the rest with another --run.");
+            }
         }
         output.progress("Continuing with the lines that the run began with, in " + run.input + ".");
         return foreign;

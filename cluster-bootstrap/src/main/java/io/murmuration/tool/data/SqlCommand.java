@@ -148,6 +148,9 @@ public final class SqlCommand extends BackupTaker {
         try (Staging staging = save == null ? Staging.temporary() : Staging.beside(save)) {
             Path scratch = staging.directory();
             Path file = isSaved ? Objects.requireNonNull(source) : scratch.resolve("copy.duckdb");
+            if (save != null && Files.exists(save)) {
+                new Database(duck, save, scratch, memory).requireOwn();
+            }
             if (!isSaved) {
                 if (query != null) {
                     Database.requireSyntax(duck, query);

@@ -75,12 +75,11 @@ public record Database(Driver driver, Path file, Path scratch, String memory) {
     }
 
     private java.sql.Connection open(boolean readOnly) throws SQLException {
+        // Results are not streamed, because the driver ends a stream that fails like a complete one.
         Properties options = new Properties();
         options.putAll(Map.of(
                 "duckdb.read_only",
                 Boolean.toString(readOnly),
-                "jdbc_stream_results",
-                "true",
                 "autoinstall_known_extensions",
                 "false",
                 "autoload_known_extensions",
@@ -138,6 +137,14 @@ public record Database(Driver driver, Path file, Path scratch, String memory) {
             try (ResultSet rows = sql.getResultSet()) {
                 printer.print(rows);
             }
+        }
+    }
+
+    /** Throws unless the file is a copy that this class has created. */
+    public void requireOwn() throws SQLException {
+        try (java.sql.Connection connection = open(true);
+                Statement sql = connection.createStatement()) {
+            var unused = originIn(sql);
         }
     }
 
