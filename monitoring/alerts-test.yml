@@ -521,6 +521,27 @@ tests:
               description: "Run murmuration effects, and reverse them if necessary."
       - {alertname: MurmurationEffectsNotRepeated, eval_time: 8m, exp_alerts: []}
 
+  - name: A clock is wrong
+    interval: 1m
+    input_series:
+      - series: 'murmuration_replicas_with_finding{kind="clock_was_ahead",node="n1",job="murmuration",instance="n1"}'
+        values: 0 0 1 1 1 0x10
+      - series: 'murmuration_replicas_with_finding{kind="timers_too_late",node="n1",job="murmuration",instance="n1"}'
+        values: 0 0 1 1 1 0x10
+    alert_rule_test:
+      - alertname: MurmurationClockInDoubt
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {job: murmuration, kind: clock_was_ahead, severity: warning}
+            exp_annotations:
+              summary: "A leader of murmuration has or had a wrong clock, or timers are over a week late."
+              description: "Check the clocks, and run murmuration explain."
+          - exp_labels: {job: murmuration, kind: timers_too_late, severity: warning}
+            exp_annotations:
+              summary: "A leader of murmuration has or had a wrong clock, or timers are over a week late."
+              description: "Check the clocks, and run murmuration explain."
+      - {alertname: MurmurationClockInDoubt, eval_time: 8m, exp_alerts: []}
+
   - name: A hold is forgotten
     interval: 1m
     input_series:

@@ -393,6 +393,13 @@ groups:
           summary: "{{ $value }} groups on {{ $labels.instance }} have timers that wait for an operator."
           description: "Run murmuration timers on this node."
 
+      - alert: MurmurationClockInDoubt
+        expr: max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind=~"clock_was_ahead|timers_too_late"}[2m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A leader of {{ $labels.job }} has or had a wrong clock, or timers are over a week late."
+          description: "Check the clocks, and run murmuration explain."
+
       - alert: MurmurationEffectsNotRepeated
         expr: max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="effects_not_repeated"}[2m])) > 0
         labels: {severity: warning}
