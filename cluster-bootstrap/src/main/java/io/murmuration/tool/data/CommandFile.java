@@ -117,6 +117,9 @@ final class CommandFile {
         List<String> names = columns.names();
         if (names.equals(cells)) {
             throw new BadField("", "It repeats the header. Remove it.");
+        } else if (cells.size() == 1
+                && CsvEntities.FOOTER.matcher(String.valueOf(cells.get(0))).matches()) {
+            throw new BadField("", "It is the footer of psql. Remove it.");
         }
         Map<String, String> fields = new HashMap<>();
         for (int at = 0; at < Math.max(names.size(), cells.size()); at++) {
@@ -128,7 +131,8 @@ final class CommandFile {
                         "The header has no name for this column. Quote a value that has the separator.");
             } else if (!name.isEmpty() && at >= cells.size()) {
                 throw new BadField(name, "The line ends before this column.");
-            } else if (PostgresText.NULL_MARKER.equals(cell) || "NULL".equals(cell)) {
+            } else if (PostgresText.NULL_MARKER.equals(cell)
+                    || (cell != null && CsvEntities.USUAL_NULLS.contains(cell))) {
                 throw new BadField(
                         name,
                         cell

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class CsvEntities {
     static final String COPY = "In PostgreSQL, use: \\copy (QUERY) to 'FILE' with (format csv, header).";
 
-    private static final Pattern FOOTER = Pattern.compile("\\(\\d+ rows?\\)");
-    private static final Set<String> USUAL_NULLS = Set.of("NULL", "null", "(null)", "<null>", "<NULL>", "[NULL]");
+    static final Pattern FOOTER = Pattern.compile("\\(\\d+ rows?\\)");
+    static final Set<String> USUAL_NULLS = Set.of("NULL", "null", "(null)", "<null>", "<NULL>", "[NULL]");
 
     private CsvEntities() {}
 

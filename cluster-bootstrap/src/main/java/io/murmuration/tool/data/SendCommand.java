@@ -272,7 +272,8 @@ public final class SendCommand extends StoreCommand {
                             !run.isFinished(each) && ids.contains(each.line().id()))) {
                 throw CommandException.unusable(
                         file + " lacks lines that this run has yet to send, so nothing was sent."
-                                + " To finish the original lines, pass /dev/null as the file. Otherwise remove the lines that "
+                                + " To finish the original lines, pass /dev/null as the file. Otherwise"
+                                + " remove the lines that "
                                 + run.results + " lists as applied or unknown, and send the rest with another --run.");
             }
         }

@@ -70,6 +70,9 @@ public final class StoredJson {
             byte[] bytes = value.binaryValue();
             ByteBuffer id = ByteBuffer.wrap(bytes);
             boolean isId = bytes.length == UUID_BYTES && type.name().equals("UUID");
+            if (bytes.length == UUID_BYTES && type.form() == Form.UNKNOWN) {
+                notes.accept("Some values may be UUIDs, but the data does not say so. They are shown in Base64.");
+            }
             return NODES.textNode(
                     isId
                             ? new UUID(id.getLong(), id.getLong()).toString()

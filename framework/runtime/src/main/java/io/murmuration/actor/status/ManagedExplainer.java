@@ -339,7 +339,8 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         return "No timer with a wall-clock time fires, because the earliest is late by " + days(view.overdueMillis())
                 + ". The clock of the leader, " + leader + ", shows "
                 + Instant.ofEpochMilli(view.clocks().tooLateAtMillis()).truncatedTo(ChronoUnit.SECONDS)
-                + ". If that is wrong, correct it, and they fire at their times. If it is right, run "
+                + ". If that is wrong, correct it, and the remaining ones fire at their times."
+                + " If it is right, run "
                 + Remedy.release(HeldWork.TIMERS.word()) + ", or for all shards of a service name that instead.";
     }
 
