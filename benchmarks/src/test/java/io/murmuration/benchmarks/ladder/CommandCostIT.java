@@ -30,7 +30,7 @@ final class CommandCostIT {
      */
     private record Pin(String rung, double aloneKb, double batchedKb, double actorMessages, double wakeUpsMax) {}
 
-    private static final List<Pin> PINS = List.of(new Pin("plain", 55, 8.4, 30, 13.5), new Pin("key", 88, 38, 32, 22));
+    private static final List<Pin> PINS = List.of(new Pin("plain", 55, 7.6, 30, 13.5), new Pin("key", 83, 38, 32, 22));
 
     @Test
     void aCommandCostsNoMoreThanBefore(@TempDir Path temporary) throws Exception {
