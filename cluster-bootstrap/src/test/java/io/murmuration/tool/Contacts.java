@@ -8,6 +8,7 @@ import io.murmuration.machine.Index;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.RowCount;
+import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.math.BigDecimal;
@@ -30,7 +31,7 @@ final class Contacts {
 
     record Credit(String contact, long calls) implements Change, Command<Void> {}
 
-    record Note(String contact, String text, BigDecimal amount, LocalDate day, Optional<List<Integer>> parts)
+    record Note(String contact, String text, BigDecimal amount, LocalDate day, List<Integer> parts)
             implements Change, Command<String> {}
 
     // sample repair begins
@@ -65,6 +66,7 @@ final class Contacts {
         return Entities.startingFrom(NONE, Change.class, Change::contact)
                 .partitionedAt('/')
                 .index(CALLS)
+                .rejectingOnException()
                 .on(
                         Call.class,
                         (it, call, meta) -> it.calls == call.expected
@@ -79,16 +81,19 @@ final class Contacts {
                                 meta.caller().orElse(""))))
                 .on(
                         Note.class,
-                        (it, note, meta) -> Applied.of(
-                                it,
-                                note.text + "|" + note.amount + "|" + note.day + "|" + note.parts.orElse(List.of())))
+                        (it, note, meta) ->
+                                Applied.of(it, note.text + "|" + note.amount + "|" + note.day + "|" + note.parts))
                 .on(Repair.class, Contacts::repair)
                 .on(FillCountry.class, Contacts::fillCountry)
                 .answering(Show.class, Show::contact, (it, show) -> it)
                 .counting(WithCalls.class, query -> CALLS.is(query.calls), (count, query) -> count);
     }
 
+    static StateMachine<Entities<Contact>> machine() {
+        return builder().build();
+    }
+
     static ShardedGroup<Entities<Contact>> service(int replicas) {
-        return ShardedGroup.of("crm", builder().build(), new ShardSettings(3, replicas));
+        return ShardedGroup.of("crm", machine(), new ShardSettings(3, replicas));
     }
 }

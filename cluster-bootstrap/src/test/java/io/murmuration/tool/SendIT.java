@@ -198,7 +198,7 @@ final class SendIT {
                 "a/n ;x;1;1985-03-04",
                 "a/n;NULL;1;1985-03-04",
                 "a/n;(null);1;1985-03-04")) {
-            send("Note", "doubtful", "contact;text;amount;day\n" + doubtful + "\n")
+            send("Note", "doubtful", "contact;text;amount;day;parts\n" + doubtful + ";[]\n")
                     .exits(2);
         }
     }

@@ -58,6 +58,7 @@ final class RecipesTest {
         return Entities.startingFrom(new Queue(0), ToQueue.class, ToQueue::queue)
                 .table(JOBS)
                 .index(READY)
+                .rejectingOnException()
                 .onRows(Submit.class, (queue, rows, submit, meta) -> {
                     String id = meta.id().toString();
                     rows.put(JOBS, id, new Job(submit.work(), queue.submitted(), 0, 0));
@@ -127,9 +128,13 @@ final class RecipesTest {
     }
     // sample counts ends
 
+    static StateMachine<Entities<Queue>> jobs() {
+        return countedQueues().build();
+    }
+
     @Test
     void countsTheReadyJobsOfOneQueueAndOfAllShards() {
-        var kit = StateMachineTestKit.of(ShardedGroup.of("jobs", countedQueues().build(), ShardSettings.ofShards(2)))
+        var kit = StateMachineTestKit.of(ShardedGroup.of("jobs", jobs(), ShardSettings.ofShards(2)))
                 .given(
                         new Submit("p", "a"),
                         new Submit("q", "b"),
@@ -164,8 +169,9 @@ final class RecipesTest {
                 .partitionedAt('/')
                 .kind("totals", totals)
                 .calling(Add.class)
+                .rejectingOnException()
                 .onRows(Bill.class, (invoice, rows, bill, meta) -> {
-                    String tenant = bill.invoice().substring(0, bill.invoice().indexOf('/'));
+                    String tenant = bill.invoice().split("/", 2)[0];
                     rows.call(new Add(tenant, bill.amount().subtract(invoice.amount())));
                     return Applied.of(new Invoice(bill.amount()));
                 })
@@ -200,6 +206,7 @@ final class RecipesTest {
     static StateMachine<Entities<Report>> reports() {
         return Entities.startingFrom(new Report(LocalTime.MIDNIGHT, ZoneOffset.UTC), ToReport.class, ToReport::report)
                 .emitting(Render.class)
+                .rejectingOnException()
                 .on(Daily.class, (old, daily, meta) -> {
                     LocalDate tomorrow =
                             LocalDate.ofInstant(meta.clock(), daily.zone()).plusDays(1);
@@ -250,6 +257,7 @@ final class RecipesTest {
 
     static StateMachine<Entities<Ticket>> tickets() {
         return Entities.startingFrom(new Ticket("", true), ToTicket.class, ToTicket::ticket)
+                .rejectingOnException()
                 .on(
                         Open.class,
                         (ticket, open, meta) ->

@@ -7,6 +7,10 @@ import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -71,6 +75,12 @@ final class HostileValues {
                     Map.of("a", -1),
                     Map.of("a", Integer.MAX_VALUE)));
 
+    /** The first value of each is ordinary. */
+    private static final Map<Class<?>, List<?>> CALENDAR = Map.of(
+            LocalDate.class, Arrays.asList(LocalDate.of(2020, 1, 2), null, LocalDate.MAX),
+            LocalTime.class, Arrays.asList(LocalTime.NOON, null, LocalTime.MAX),
+            ZoneId.class, Arrays.asList(ZoneId.of("Europe/Paris"), null, ZoneOffset.MIN));
+
     private final Random random;
     private final List<Object> replies = new ArrayList<>();
 
@@ -103,7 +113,11 @@ final class HostileValues {
     }
 
     private List<?> extremesOf(RecordComponent component) throws ReflectiveOperationException {
-        if (component.getType() != List.class) {
+        if (component.getType().isRecord()) {
+            List<Object> records = hostile(component.getType());
+            records.add(null);
+            return records;
+        } else if (component.getType() != List.class) {
             return valuesOf(component.getType(), EXTREME);
         }
         Class<?> element = elementOf(component);
@@ -121,7 +135,7 @@ final class HostileValues {
             arguments.add(
                     component.getType() == List.class
                             ? List.of(ordinaryElement(elementOf(component)))
-                            : ordinaryValue(component.getType()));
+                            : ordinaryElement(component.getType()));
         }
         return arguments.toArray();
     }
@@ -141,7 +155,12 @@ final class HostileValues {
     }
 
     private static List<?> valuesOf(Class<?> type, Map<Class<?>, List<?>> table) {
-        List<?> values = type.isEnum() ? List.of(type.getEnumConstants()) : table.get(type);
+        List<?> calendar = CALENDAR.get(type);
+        if (calendar != null) {
+            return table.equals(ORDINARY) ? calendar.subList(0, 1) : calendar;
+        }
+        List<?> values =
+                type.isEnum() ? List.of(type.getEnumConstants()) : table.get(type == Integer.class ? int.class : type);
         if (values == null) {
             throw new AssertionError("A sample has a component of " + type + ". Add values for it to HostileValues.");
         }

@@ -35,24 +35,33 @@ final class HostileValuesTest {
     private static final Set<String> SIGNED =
             Set.of("io.murmuration.examples.counter.Counter.machine", "io.murmuration.ServiceSamplesTest.dividing");
 
+    /** Its timer schedules itself for ever. */
+    private static final String RECURRING = "io.murmuration.testkit.RecipesTest.reports";
+
     @TestFactory
     Stream<DynamicTest> noCallerStopsASample() throws Exception {
         Map<String, StateMachine<?>> machines = SampleMachines.all();
         assertThat(machines.keySet()).containsAll(SIGNED);
         return machines.entrySet().stream()
                 .map(each -> DynamicTest.dynamicTest(
-                        each.getKey(), new Search<>(each.getValue(), SIGNED.contains(each.getKey()))::run));
+                        each.getKey(),
+                        new Search<>(
+                                each.getValue(),
+                                SIGNED.contains(each.getKey()),
+                                each.getKey().equals(RECURRING) ? Duration.ofDays(3) : LATER)::run));
     }
 
     /** Tries each hostile request on the initial state, and on one that ordinary commands have filled. */
     private static final class Search<S> {
         private final StateMachine<S> machine;
         private final boolean signed;
+        private final Duration later;
         private final HostileValues values = new HostileValues(SEED);
         private final List<Query<?>> queries = new ArrayList<>();
         private int applied;
 
-        Search(StateMachine<S> machine, boolean signed) {
+        Search(StateMachine<S> machine, boolean signed, Duration later) {
+            this.later = later;
             this.machine = machine;
             this.signed = signed;
         }
@@ -97,7 +106,7 @@ final class HostileValuesTest {
         /** Sends a command twice, so that sums overflow, fires its timers, and asks the ordinary queries. */
         private void send(StateMachineTestKit<S> kit, Object request) {
             if (request instanceof Command<?> command) {
-                ask(delivered(apply(apply(kit, command), command).passing(LATER)), queries);
+                ask(delivered(apply(apply(kit, command), command).passing(later)), queries);
             } else {
                 ask(kit, List.of((Query<?>) request));
             }

@@ -143,7 +143,8 @@ public final class Shelves implements Workload {
         @SuppressWarnings("unchecked") // the state is that of this machine
         public boolean isTrueOf(Object state) {
             long expected = modelOf((Entities<Shelf>) state).stream()
-                    .filter(item -> item.value().weight() >= weight)
+                    .filter(item ->
+                            item.value().weight() >= weight && item.value().weight() != 0)
                     .count();
             return count.equals(new RowCount(expected, true));
         }
@@ -276,8 +277,10 @@ public final class Shelves implements Workload {
             throw new IllegalStateException("a planted bug");
         }
         TreePMap<String, Item> model = shelf.model().minusAll(taken);
+        long indexed =
+                model.values().stream().filter(item -> item.weight() != 0).count();
         if (levelOf(rows) >= FeatureLevel.LOGGED_RESULTS
-                && !rows.count(WEIGHT.all(), 2).equals(new RowCount(Math.min(model.size(), 2), model.size() <= 2))) {
+                && !rows.count(WEIGHT.all(), 2).equals(new RowCount(Math.min(indexed, 2), indexed <= 2))) {
             model = model.plus("miscounted", new Item(0)); // An exception would only reject the command.
         }
         return Applied.of(new Shelf(model), heaviest.values());
