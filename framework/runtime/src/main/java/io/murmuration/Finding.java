@@ -251,7 +251,7 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          */
         EFFECTS_NOT_REPEATED,
         /**
-         * A leader's clock was ahead, so {@link io.murmuration.machine.Meta#time} stands still.
+         * A leader's clock was ahead, so {@link io.murmuration.machine.Meta#time} stalls.
          *
          * @since 0.6.0
          */

@@ -21,7 +21,7 @@ import java.util.UUID;
  * @param index the entry's log index
  * @param term the term of the leader that created the entry
  * @param time the latest wall-clock time that any leader has had up to this entry. It never goes backwards (§8), so it
- *     stands still after a clock was ahead. {@link #clock()} does not
+ *     stalls after a clock was ahead. {@link #clock()} does not
  * @param elapsed the sum of the steps of the leaders' clocks, each capped at 10 s. Use it for expiry: a clock that
  *     jumps ahead can neither expire everything at once nor suspend expiry after it is set back
  * @param group the random id of the group that logged the entry; a restored or recovered group has a new one (since

@@ -328,7 +328,7 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
 
     private String clockWasAhead() {
         return "Meta#time is " + days(view.clocks().aheadMillis())
-                + " ahead of the leader's clock, and stands still until"
+                + " ahead of the leader's clock, and stalls until"
                 + " that has caught up. So do the times of events and effects. Check the clock of the leader, " + leader
                 + ". If it is right, an earlier one was ahead. Timers and Meta#clock already follow the right"
                 + " one, so use that in folds. To reset Meta#time, export the data, and run"
