@@ -226,6 +226,30 @@ final class SqlIT {
     }
 
     @Test
+    void aComparisonWithANameThatNoConstantHasIsRefused() {
+        for (String condition : List.of(
+                "tier <> 'PREMIUM'",
+                "'gold' = e.TIER",
+                "tier not in ('BASIC', 'PREMIUM')",
+                "case tier when 'PREMIUM' then true end",
+                "_key in (select _key from entities where tier is distinct from 'PREMIUM')")) {
+            CommandRun run = CommandRun.of("sql", copy, "from entities e where " + condition);
+            assertThat(run.exits(2).err()).contains("is never", "BASIC, GOLD");
+        }
+        assertThat(CommandRun.of("sql", copy, "from payments where _type = 'Cheque'")
+                        .exits(2)
+                        .err())
+                .contains("Card, Cash");
+
+        assertThat(jsonl("select count(*) n from entities where tier <> 'BASIC' and tier::varchar <> 'PREMIUM'"
+                        + " and text <> 'PREMIUM' and _type = 'Thing'"))
+                .isEqualTo("{\"n\":2}");
+        assertThat(jsonl("select count(*) n from (select lower(tier) as tier from entities) where tier = 'gold'"))
+                .isEqualTo("{\"n\":2}");
+        assertThat(jsonl("from _timers where _type = 'Drop'")).isEmpty();
+    }
+
+    @Test
     void aWholeValueSurvivesSqlAndSend() throws IOException {
         Path lines = Files.writeString(
                 root.resolve("same.jsonl"),

@@ -1,5 +1,7 @@
 package io.murmuration.tool.sql;
 
+import java.util.function.BiConsumer;
+import java.util.HashSet;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.tool.sql.StoredType.Form;
@@ -30,6 +32,10 @@ final class Column {
     private final @Nullable Scalar scalar;
     private final @Nullable Column element;
     private final Map<String, Column> fields = new LinkedHashMap<>();
+
+    /** Those of an enum: the declared ones, and any former names that the data has. */
+    private final @Nullable Set<String> constants;
+
     private boolean fits = true;
     private boolean cut;
     private int scale;
@@ -41,6 +47,9 @@ final class Column {
         this.type = type;
         this.notes = notes;
         this.scalar = type.form() == Form.SCALAR ? Scalar.named(type.name()) : null;
+        this.constants = scalar != null && type.content() != null
+                ? new HashSet<>(types.partsOf(type.element().name()).keySet())
+                : null;
         this.element = type.form() == Form.LIST ? new Column(path, type.element(), types, enclosing, notes) : null;
         if (type.form() == Form.RECORD && !enclosing.contains(type.name()) && enclosing.size() < DEPTH_MAX) {
             List<String> outer =
@@ -100,6 +109,9 @@ final class Column {
 
     private void writeScalar(Scalar as, JsonNode value, JsonGenerator out) throws IOException {
         String text = as.textOf(value);
+        if (constants != null) {
+            constants.add(value.asText());
+        }
         if (text != null && as == Scalar.DECIMAL) {
             BigDecimal number = new BigDecimal(text);
             scale = Math.max(scale, number.scale());
@@ -127,6 +139,15 @@ final class Column {
             fits = false;
             notes.add("The column " + path + " is " + instead
                     + ", because some of its values do not fit its type in SQL.");
+        }
+    }
+
+    /** Passes on the constants of this column and of its fields, by their names. */
+    void describe(String name, BiConsumer<String, @Nullable Set<String>> into) {
+        into.accept(name, constants);
+        fields.forEach((field, column) -> column.describe(field, into));
+        if (element != null) {
+            element.describe(name, into);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.murmuration.tool.sql;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.tool.cli.CommandException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +27,7 @@ import java.util.stream.Stream;
 /** A DuckDB file with a copy of a service's data. A query cannot change it, or reach any other file or the network. */
 public record Database(Driver driver, Path file, Path scratch, String memory) {
     private static final int THREADS_MAX = 4;
+    private static final ObjectMapper JSON = TableFile.JSON;
 
     /** A remark on the whole copy, or on a table. */
     public record Note(String table, String text) {}
@@ -60,16 +63,23 @@ public record Database(Driver driver, Path file, Path scratch, String memory) {
     }
 
     /** Finds a mistake in a query before its data is copied. It only parses it. */
-    public static void requireSyntax(Driver driver, String query) throws SQLException {
-        try (java.sql.Connection connection = driver.connect("jdbc:duckdb:", new Properties());
-                PreparedStatement parse = connection.prepareStatement(
-                        "SELECT parsed->>'error_type', parsed->>'error_message' FROM (SELECT"
-                                + " json_serialize_sql(?::VARCHAR) AS parsed)")) {
+    public static void requireSyntax(Driver driver, String query) throws SQLException, IOException {
+        try (java.sql.Connection connection = driver.connect("jdbc:duckdb:", new Properties())) {
+            JsonNode parsed = parse(connection, query);
+            if (parsed.path("error_type").asText().equals("parser")) {
+                throw new SQLException(
+                        "Parser Error: " + parsed.path("error_message").asText());
+            }
+        }
+    }
+
+    /** Returns the syntax tree. For statements other than queries, it has only an error. */
+    private static JsonNode parse(java.sql.Connection connection, String query) throws SQLException, IOException {
+        try (PreparedStatement parse = connection.prepareStatement("SELECT json_serialize_sql(?::VARCHAR)")) {
             parse.setString(1, query);
             try (ResultSet row = parse.executeQuery()) {
-                if (row.next() && "parser".equals(row.getString(1))) {
-                    throw new SQLException("Parser Error: " + row.getString(2));
-                }
+                row.next();
+                return JSON.readTree(row.getString(1));
             }
         }
     }
@@ -105,6 +115,9 @@ public record Database(Driver driver, Path file, Path scratch, String memory) {
             sql.execute("CREATE SCHEMA murmuration");
             sql.execute("CREATE TABLE murmuration.origin AS SELECT " + text(description) + " AS description, "
                     + text(taken.toString()) + " AS taken");
+            List<ConstantCheck.Field> fields =
+                    tables.stream().flatMap(table -> table.fields().stream()).toList();
+            sql.execute("CREATE TABLE murmuration.fields AS SELECT " + text(JSON.writeValueAsString(fields)));
             sql.execute("CREATE TABLE murmuration.notes (subject VARCHAR, note VARCHAR)");
             try (PreparedStatement insert =
                     connection.prepareStatement("INSERT INTO murmuration.notes VALUES (?, ?)")) {
@@ -126,11 +139,17 @@ public record Database(Driver driver, Path file, Path scratch, String memory) {
     }
 
     /** Passes on what the copy is of, and then prints the result of a query. */
-    public void query(String query, Consumer<Origin> origin, ResultPrinter printer) throws SQLException {
+    public void query(String query, Consumer<Origin> origin, ResultPrinter printer) throws SQLException, IOException {
         try (java.sql.Connection connection = open(true);
                 Statement sql = connection.createStatement()) {
             sql.execute("SET TimeZone = 'UTC'; SET enable_external_access = false; SET lock_configuration = true");
             origin.accept(originIn(sql));
+            try (ResultSet row = sql.executeQuery("FROM murmuration.fields")) {
+                row.next();
+                ConstantCheck.check(
+                        parse(connection, query),
+                        List.of(JSON.readValue(row.getString(1), ConstantCheck.Field[].class)));
+            }
             if (!sql.execute(query)) {
                 throw CommandException.unusable("The last statement has no result. End with a query.");
             }

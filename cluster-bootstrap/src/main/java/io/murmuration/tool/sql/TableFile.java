@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * thread-safe.
  */
 public final class TableFile implements Closeable {
-    private static final ObjectMapper JSON =
+    static final ObjectMapper JSON =
             new ObjectMapper(Parsers.json()).disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE);
     private static final String DEFINITION =
             " Pass --definition and --class-path to read them with the application's classes.";
@@ -53,6 +53,9 @@ public final class TableFile implements Closeable {
 
     private final Set<String> reasons = new HashSet<>();
     private final Map<String, String> typeNames = new HashMap<>();
+
+    /** What {@code _type} can be. Those of timers and effects are not declared. */
+    private final Set<String> declaredTypes = new HashSet<>();
 
     /** The key of each field in the file, in which DuckDB ignores case too. */
     private final Map<String, String> keys = new HashMap<>();
@@ -77,8 +80,10 @@ public final class TableFile implements Closeable {
 
     /** Gives it the columns of a type, even if it gets no such row. */
     public void declare(String type, StoredTypes types) {
-        types.relativesOf(type)
-                .forEach(each -> fieldsOf(each, types).forEach((field, part) -> columnOf(field, part, types)));
+        for (StoredType each : types.relativesOf(type)) {
+            declaredTypes.add(StoredTypes.simple(each.name()));
+            fieldsOf(each, types).forEach((field, part) -> columnOf(field, part, types));
+        }
     }
 
     /** A value that is no record has one column. */
@@ -121,6 +126,7 @@ public final class TableFile implements Closeable {
         if (type.form() == Form.SEALED
                 && value.isArray()
                 && types.partsOf(type.name()).containsKey(value.path(0).asText())) {
+            declaredTypes.add(value.path(0).asText());
             out.writeStringField("_type", value.path(0).asText());
             type = Objects.requireNonNull(
                     types.partsOf(type.name()).get(value.path(0).asText()));
@@ -178,6 +184,18 @@ public final class TableFile implements Closeable {
 
     private String keyOf(String field) {
         return keys.computeIfAbsent(field, any -> "f" + keys.size());
+    }
+
+    /** Its columns, and the fields of their structs. */
+    List<ConstantCheck.Field> fields() {
+        Set<String> types = new HashSet<>(declaredTypes);
+        types.addAll(typeNames.values());
+        List<ConstantCheck.Field> all = new ArrayList<>();
+        all.add(new ConstantCheck.Field(name, "_type", hasFields && !declaredTypes.contains("") ? types : null));
+        fixed.keySet().forEach(field -> all.add(new ConstantCheck.Field(name, field, null)));
+        columns.forEach((field, column) ->
+                column.describe(field, (part, constants) -> all.add(new ConstantCheck.Field(name, part, constants))));
+        return all;
     }
 
     /** The statement that creates the table from the closed file. */
