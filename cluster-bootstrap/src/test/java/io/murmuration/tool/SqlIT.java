@@ -236,6 +236,11 @@ final class SqlIT {
             CommandRun run = CommandRun.of("sql", copy, "from entities e where " + condition);
             assertThat(run.exits(2).err()).contains("is never", "BASIC, GOLD");
         }
+        for (String query : List.of(
+                "select _key as key, 'GOLD' as tier from entities where tier <> 'PREMIUM'",
+                "from entities e join _timers using (_key) where e._type = 'Item'")) {
+            assertThat(CommandRun.of("sql", copy, query).exits(2).err()).contains("is never");
+        }
         assertThat(CommandRun.of("sql", copy, "from payments where _type = 'Cheque'")
                         .exits(2)
                         .err())
@@ -246,6 +251,10 @@ final class SqlIT {
                 .isEqualTo("{\"n\":2}");
         assertThat(jsonl("select count(*) n from (select lower(tier) as tier from entities) where tier = 'gold'"))
                 .isEqualTo("{\"n\":2}");
+        assertThat(jsonl("with t(tier) as (select lower(tier) from entities) select count(*) n from t"
+                        + " where tier = 'gold'"))
+                .isEqualTo("{\"n\":2}");
+        assertThat(jsonl("from entities where 'x' in (tier, text)")).isEmpty();
         assertThat(jsonl("from _timers where _type = 'Drop'")).isEmpty();
     }
 
@@ -311,6 +320,25 @@ final class SqlIT {
         }
         assertThat(root).isDirectoryNotContaining("glob:**/written*");
         assertThat(Files.getPosixFilePermissions(copy)).hasSize(2);
+    }
+
+    @Test
+    void aQueryWithoutASavedCopyHasTheSameColumnsAndReachesNoOtherFile() throws IOException {
+        Path other = Files.writeString(root.resolve("other.jsonl"), "{\"secret\":1}");
+        for (String query : List.of(
+                "from entities order by _key",
+                "select _VALUE from payments order by _key, _row",
+                "select exact, parts, count(*) from entities join numbers using (_key) group by all order by all")) {
+            assertThat(nodes.run("n1", "sql --format=jsonl", query)
+                            .exits(0)
+                            .out()
+                            .strip())
+                    .isEqualTo(jsonl(query));
+        }
+        assertThat(nodes.run("n1", "sql", "from entities, read_json('" + other + "')")
+                        .exits(2)
+                        .err())
+                .contains("disabled");
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TimerKey;
+import io.murmuration.machine.spi.Relayed;
 import io.murmuration.sharding.shard.Mail;
 import io.murmuration.sharding.shard.ShardState;
 import io.murmuration.tool.backup.BackupSource;
@@ -55,13 +56,17 @@ final class BackupTables implements Closeable {
     private static final String TIMERS = "_timers";
     private static final String EFFECTS = "_effects";
 
+    /** Any layout will do to read envelopes, and a backup may be that of one shard. */
+    private static final Layout ONE_SHARD = new Layout("any", 1, 1, Partitions.NONE);
+
     /**
      * What to write.
      *
      * @param partition the only one, or null
      * @param query if it names tables, only these are written. Null for all
+     * @param values whether the tables have the column {@code _value}
      */
-    record Selection(@Nullable String partition, @Nullable String query) {}
+    record Selection(@Nullable String partition, @Nullable String query, boolean values) {}
 
     private final CheckedBackup backup;
     private final @Nullable Application application;
@@ -76,6 +81,7 @@ final class BackupTables implements Closeable {
     private final Set<String> dropped = new HashSet<>();
     private Partitions partitions = Partitions.NONE;
     private @Nullable Mail mail;
+    private @Nullable Codec envelopes;
     private long rows;
 
     BackupTables(
@@ -191,9 +197,10 @@ final class BackupTables implements Closeable {
             List<Consumer<TableFile>> declarations = relations.get(each.getKey());
             TableFile table = new TableFile(
                     each.getValue(),
-                    Staging.newFile(directory.resolve(tables.size() + ".jsonl")),
+                    Staging.newFile(directory.resolve(tables.size() + TableFile.SUFFIX)),
                     columnsOf(each.getKey()),
-                    declarations != null);
+                    declarations != null,
+                    selection.values());
             tables.put(each.getKey(), table);
             Stream.ofNullable(declarations).flatMap(List::stream).forEach(declaration -> declaration.accept(table));
         }
@@ -258,11 +265,9 @@ final class BackupTables implements Closeable {
     private Mail mail() {
         if (mail == null) {
             Mail noted = new Mail();
-            // The backup may be that of one shard.
-            Layout layout = new Layout("any", 1, 1, Partitions.NONE);
             if (outlines.get(0).head().state().manifest().startsWith(ShardState.class.getName())) {
                 try (Application standIn = Application.start(StandIn.machine(), BackupTables.class.getClassLoader())) {
-                    StandIn codec = new StandIn(standIn.groups(layout).get(0).machine(), standIn.codecOf(layout));
+                    StandIn codec = new StandIn(standIn.groups(ONE_SHARD).get(0).machine(), standIn.codecOf(ONE_SHARD));
                     outlines.forEach(outline -> noted.note(
                             (ShardState<?>) codec.decodeState(outline.head().state())));
                 }
@@ -361,6 +366,10 @@ final class BackupTables implements Closeable {
             TimerKey key = TimerKey.of(timer.key());
             var cells =
                     cellsOf(key == null ? null : key.entity(), timer.command().size());
+            if (cells == null && key == null && timer.hold() instanceof ManagedState.SetAside) {
+                table.warn("The shard has set-aside work that names no entity, and may belong to this partition."
+                        + " Leave out --partition to see it.");
+            }
             if (cells == null
                     || timer.command().manifest().equals(Maintenance.class.getName())
                     || (key != null && dropped.contains("/" + key.kind()))) {
@@ -390,21 +399,43 @@ final class BackupTables implements Closeable {
         /** A command between shards is shown without its envelope, and only until it has arrived. */
         private void addWork(TableFile table, Map<String, ?> cells, Encoded stored, boolean isEffect)
                 throws IOException {
-            String manifest = stored.manifest();
-            StoredJson.Value envelope =
-                    Mail.isEnvelope(manifest) && manifest.contains("<") ? StoredJson.read(stored) : null;
-            if (envelope == null) {
-                Object decoded = application == null ? null : application.decodeOrNull(stored);
-                add(
-                        table,
-                        cells,
-                        application == null || decoded == null ? stored : application.codec.encode(decoded),
-                        decoded);
-            } else if (!isEffect || !mail().hasArrived(envelope.tree())) {
-                int end = manifest.lastIndexOf('>');
-                String type = manifest.substring(manifest.indexOf('<') + 1, end) + manifest.substring(end + 1);
-                table.add(cells, new StoredJson.Value(type, envelope.tree().path("command")), stored.size(), types);
+            StoredJson.Value value = StoredJson.read(stored);
+            boolean isEnvelope = value != null && Mail.isEnvelope(stored.manifest());
+            if (value != null && isEnvelope && isEffect && mail().hasArrived(value.tree())) {
+                return;
             }
+            Object decoded = application == null
+                    ? null
+                    : isEnvelope ? opened(application, stored) : application.decodeOrNull(stored);
+            if (application != null && decoded != null) {
+                add(table, cells, application.codec.encode(decoded), decoded);
+            } else if (value == null) {
+                table.addUnread(cells, stored, types);
+            } else {
+                table.add(cells, carriedBy(value), stored.size(), types);
+            }
+        }
+
+        private static StoredJson.Value carriedBy(StoredJson.Value value) {
+            String manifest = value.manifest();
+            int end = manifest.lastIndexOf('>');
+            if (end < 0 || !Mail.isEnvelope(manifest)) {
+                return value;
+            }
+            String type = manifest.substring(manifest.indexOf('<') + 1, end) + manifest.substring(end + 1);
+            return new StoredJson.Value(type, value.tree().path("command"));
+        }
+    }
+
+    /** The command in an envelope, or null if the application cannot read it. */
+    private @Nullable Object opened(Application classes, Encoded envelope) {
+        if (envelopes == null) {
+            envelopes = classes.codecOf(ONE_SHARD);
+        }
+        try {
+            return ((Relayed<?>) envelopes.decode(envelope)).command();
+        } catch (Codec.CodecException unreadable) {
+            return null;
         }
     }
 

@@ -152,10 +152,12 @@ public final class SqlCommand extends BackupTaker {
                 new Database(duck, save, scratch, memory).requireOwn();
             }
             if (!isSaved) {
-                if (query != null) {
-                    Database.requireSyntax(duck, query);
-                }
-                copy(source, save == null ? query : null, staging, new Database(duck, file, scratch, memory));
+                boolean values = query == null || Database.mayReadValues(duck, query) || save != null;
+                copy(
+                        source,
+                        new BackupTables.Selection(partition, save == null ? query : null, values),
+                        staging,
+                        new Database(duck, file, scratch, memory));
             }
             if (save != null) {
                 Staging.restrict(file, "rw-------");
@@ -188,7 +190,7 @@ public final class SqlCommand extends BackupTaker {
         }
     }
 
-    private void copy(@Nullable Path source, @Nullable String query, Staging staging, Database database)
+    private void copy(@Nullable Path source, BackupTables.Selection selection, Staging staging, Database database)
             throws IOException, SQLException {
         try (Application application = definition.isGiven() ? definition.load() : null) {
             List<String> notes = new ArrayList<>();
@@ -208,19 +210,16 @@ public final class SqlCommand extends BackupTaker {
             if (application != null) {
                 SqlDates.chooseTimeZone(application);
             }
-            try (BackupTables tables = new BackupTables(
-                    backup,
-                    application,
-                    new BackupTables.Selection(partition, query),
-                    staging.directory(),
-                    output::progress)) {
+            try (BackupTables tables =
+                    new BackupTables(backup, application, selection, staging.directory(), output::progress)) {
                 Collection<TableFile> written = tables.write();
                 String whole = backup.layout().describe();
                 database.create(
                         partition == null ? whole : "partition " + partition + " of " + whole,
                         backup.taken(),
                         notes,
-                        written);
+                        written,
+                        save != null);
             }
         }
     }

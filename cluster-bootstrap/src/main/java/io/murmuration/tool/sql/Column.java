@@ -1,17 +1,17 @@
 package io.murmuration.tool.sql;
 
-import java.util.function.BiConsumer;
-import java.util.HashSet;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.tool.sql.StoredType.Form;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ final class Column {
     private final Map<String, Column> fields = new LinkedHashMap<>();
 
     /** Those of an enum: the declared ones, and any former names that the data has. */
-    private final @Nullable Set<String> constants;
+    private @Nullable Set<String> constants;
 
     private boolean fits = true;
     private boolean cut;
@@ -139,6 +139,14 @@ final class Column {
             fits = false;
             notes.add("The column " + path + " is " + instead
                     + ", because some of its values do not fit its type in SQL.");
+        }
+    }
+
+    /** Members of a sealed type share a column if their fields have one name, whatever their types. */
+    void alsoHolds(@Nullable StoredType other) {
+        if (!type.equals(other)) {
+            constants = null;
+            Stream.concat(fields.values().stream(), Stream.ofNullable(element)).forEach(part -> part.alsoHolds(null));
         }
     }
 

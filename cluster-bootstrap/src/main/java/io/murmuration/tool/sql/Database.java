@@ -1,7 +1,7 @@
 package io.murmuration.tool.sql;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.tool.cli.CommandException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A DuckDB file with a copy of a service's data. A query cannot change it, or reach any other file or the network. */
@@ -62,14 +63,21 @@ public record Database(Driver driver, Path file, Path scratch, String memory) {
         return name;
     }
 
-    /** Finds a mistake in a query before its data is copied. It only parses it. */
-    public static void requireSyntax(Driver driver, String query) throws SQLException, IOException {
+    /**
+     * Parses a query before its data is copied, and throws if it has a mistake.
+     *
+     * @return false if it is known not to read {@code _value}, which doubles the size of a copy
+     */
+    public static boolean mayReadValues(Driver driver, String query) throws SQLException, IOException {
         try (java.sql.Connection connection = driver.connect("jdbc:duckdb:", new Properties())) {
             JsonNode parsed = parse(connection, query);
             if (parsed.path("error_type").asText().equals("parser")) {
                 throw new SQLException(
                         "Parser Error: " + parsed.path("error_message").asText());
             }
+            return parsed.path("error").asBoolean()
+                    || query.toLowerCase(Locale.ROOT).contains("_value")
+                    || parsed.findValuesAsText("class").contains("STAR");
         }
     }
 
@@ -106,8 +114,14 @@ public record Database(Driver driver, Path file, Path scratch, String memory) {
         return driver.connect("jdbc:duckdb:" + file.toAbsolutePath(), options);
     }
 
-    /** Creates the file from closed tables, and deletes theirs. */
-    public void create(String description, Instant taken, List<String> notes, Collection<TableFile> tables)
+    /**
+     * Creates the file from closed tables.
+     *
+     * @param loads true to load and delete their files. Otherwise they must be in {@link #scratch}, where a query reads
+     *     the columns that it needs
+     */
+    public void create(
+            String description, Instant taken, List<String> notes, Collection<TableFile> tables, boolean loads)
             throws SQLException, IOException {
         try (java.sql.Connection connection = open(false);
                 Statement sql = connection.createStatement()) {
@@ -132,8 +146,10 @@ public record Database(Driver driver, Path file, Path scratch, String memory) {
                 }
             }
             for (TableFile table : tables) {
-                sql.execute(table.statement());
-                Files.delete(table.file);
+                sql.execute("CREATE " + (loads ? "TABLE " : "VIEW ") + name(table.name) + " AS " + table.select());
+                if (loads) {
+                    Files.delete(table.file);
+                }
             }
         }
     }
@@ -141,7 +157,12 @@ public record Database(Driver driver, Path file, Path scratch, String memory) {
     /** Passes on what the copy is of, and then prints the result of a query. */
     public void query(String query, Consumer<Origin> origin, ResultPrinter printer) throws SQLException, IOException {
         try (java.sql.Connection connection = open(true);
-                Statement sql = connection.createStatement()) {
+                Statement sql = connection.createStatement();
+                Stream<Path> files = Files.list(scratch)) {
+            sql.execute(files.map(Path::toString)
+                    .filter(path -> path.endsWith(TableFile.SUFFIX))
+                    .map(Database::text)
+                    .collect(Collectors.joining(", ", "SET allowed_paths = [", "]")));
             sql.execute("SET TimeZone = 'UTC'; SET enable_external_access = false; SET lock_configuration = true");
             origin.accept(originIn(sql));
             try (ResultSet row = sql.executeQuery("FROM murmuration.fields")) {

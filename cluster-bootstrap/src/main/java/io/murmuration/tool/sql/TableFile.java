@@ -30,6 +30,8 @@ import java.util.stream.Collectors;
  * thread-safe.
  */
 public final class TableFile implements Closeable {
+    public static final String SUFFIX = ".jsonl";
+
     static final ObjectMapper JSON =
             new ObjectMapper(Parsers.json()).disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE);
     private static final String DEFINITION =
@@ -60,6 +62,7 @@ public final class TableFile implements Closeable {
     /** The key of each field in the file, in which DuckDB ignores case too. */
     private final Map<String, String> keys = new HashMap<>();
 
+    private final boolean hasValues;
     private boolean hasFields;
     private int valueBytesMax;
 
@@ -68,14 +71,22 @@ public final class TableFile implements Closeable {
      *
      * @param fixed the SQL type of each column before those of the value
      * @param hasFields whether the fields of its values become columns
+     * @param hasValues whether it has the column {@code _value}
      */
-    public TableFile(String name, Path file, Map<String, String> fixed, boolean hasFields) throws IOException {
+    public TableFile(String name, Path file, Map<String, String> fixed, boolean hasFields, boolean hasValues)
+            throws IOException {
         this.name = name;
         this.file = file;
         this.fixed = fixed;
         this.hasFields = hasFields;
+        this.hasValues = hasValues;
         this.out = JSON.createGenerator(new BufferedOutputStream(Files.newOutputStream(file), 64 << 10));
         out.setRootValueSeparator(new SerializedString("\n"));
+    }
+
+    /** Adds a warning to each query of this table. */
+    public void warn(String note) {
+        notes.add(note);
     }
 
     /** Gives it the columns of a type, even if it gets no such row. */
@@ -94,7 +105,10 @@ public final class TableFile implements Closeable {
     }
 
     private Column columnOf(String field, StoredType type, StoredTypes types) {
-        return columns.computeIfAbsent(field, any -> new Column(name + "." + field, type, types, List.of(), notes));
+        Column column =
+                columns.computeIfAbsent(field, any -> new Column(name + "." + field, type, types, List.of(), notes));
+        column.alsoHolds(type);
+        return column;
     }
 
     /** Adds a row whose value only the application can read, and shows its bytes. */
@@ -121,8 +135,10 @@ public final class TableFile implements Closeable {
                             ? null
                             : json.wellFormed(cell.getValue().toString()));
         }
-        out.writeFieldName("_value");
-        JSON.writeTree(out, value);
+        if (hasValues) {
+            out.writeFieldName("_value");
+            JSON.writeTree(out, value);
+        }
         if (type.form() == Form.SEALED
                 && value.isArray()
                 && types.partsOf(type.name()).containsKey(value.path(0).asText())) {
@@ -198,12 +214,15 @@ public final class TableFile implements Closeable {
         return all;
     }
 
-    /** The statement that creates the table from the closed file. */
-    String statement() {
+    /** The query that reads the table from the closed file. */
+    String select() {
         Map<String, String> types = new LinkedHashMap<>(fixed);
         types.put("_type", "VARCHAR");
         types.put("_value", "JSON");
         Set<String> used = new HashSet<>(types.keySet());
+        if (!hasValues) {
+            types.remove("_value");
+        }
         List<String> leading =
                 fixed.keySet().stream().filter(key -> !TRAILING.contains(key)).toList();
         List<String> selected =
@@ -224,7 +243,7 @@ public final class TableFile implements Closeable {
                 .collect(Collectors.joining(", "));
         // Escapes and the second copy of a value can multiply its size.
         long lineBytes = Math.min(1L << 30, Math.max(1 << 20, 16L * valueBytesMax));
-        return "CREATE TABLE " + Database.name(name) + " AS SELECT " + String.join(", ", selected) + " FROM read_json("
+        return "SELECT " + String.join(", ", selected) + " FROM read_json("
                 + Database.text(file.toString())
                 + ", format = 'newline_delimited', records = true, hive_partitioning = false,"
                 + " maximum_object_size = " + lineBytes + ", columns = {" + declared + "})";
