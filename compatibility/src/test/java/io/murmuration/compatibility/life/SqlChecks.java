@@ -2,11 +2,13 @@ package io.murmuration.compatibility.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.data.archive.ArchivePaths;
 import io.murmuration.tool.SqlCopy;
 import io.murmuration.tool.ToolRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 
 /** Compares what {@code murmuration sql} shows with the model, and with an export. */
 final class SqlChecks {
@@ -15,8 +17,11 @@ final class SqlChecks {
     /** It reads the archive, because a backup would take a snapshot, and so shorten the logs of later steps. */
     static void compare(Life life) throws IOException {
         life.archiving.awaitRestorable(Instant.now());
+        // After an import or the restore of an older backup, the newest timeline does not continue the others.
+        List<Path> timelines = ArchivePaths.timelines(life.archiving.directory);
+        String timeline = " --timeline " + timelines.get(timelines.size() - 1).getFileName();
         Path backup = life.cluster.newPath("cut");
-        ToolRun.of("restore " + life.archiving.directory + " --until latest --out " + backup)
+        ToolRun.of("restore " + life.archiving.directory + timeline + " --until latest --out " + backup)
                 .succeeds();
         String classes = life.builds.toolOptions(life.release);
         Path export = life.cluster.newPath("export.jsonl");
@@ -28,7 +33,7 @@ final class SqlChecks {
         requireModel(life, withClasses, true);
 
         SqlCopy without = new SqlCopy(life.cluster.newPath("bare.duckdb"));
-        ToolRun saved = ToolRun.of("sql " + life.archiving.directory + " --save " + without.file());
+        ToolRun saved = ToolRun.of("sql " + life.archiving.directory + timeline + " --save " + without.file());
         saved.succeeds();
         boolean hasOldForms = saved.printed().contains("has values in a form that a migration changes");
         assertThat(!hasOldForms || life.release.form > 1).as(saved.printed()).isTrue();
