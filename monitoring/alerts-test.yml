@@ -521,6 +521,21 @@ tests:
               description: "Run murmuration effects, and reverse them if necessary."
       - {alertname: MurmurationEffectsNotRepeated, eval_time: 8m, exp_alerts: []}
 
+  - name: A service runs on one node
+    interval: 1m
+    input_series:
+      - series: 'murmuration_replicas_with_finding{kind="no_redundancy",node="n1",job="murmuration",instance="n1"}'
+        values: 0 0 1 1 1 0x10
+    alert_rule_test:
+      - alertname: MurmurationNoRedundancy
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {job: murmuration, kind: no_redundancy, severity: warning}
+            exp_annotations:
+              summary: "A service of murmuration has shards with only one replica."
+              description: "Start it on more nodes, and run murmuration shards --wait."
+      - {alertname: MurmurationNoRedundancy, eval_time: 8m, exp_alerts: []}
+
   - name: A clock is wrong
     interval: 1m
     input_series:

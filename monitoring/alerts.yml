@@ -400,6 +400,13 @@ groups:
           summary: "A leader of {{ $labels.job }} has or had a wrong clock, or timers are over a week late."
           description: "Check the clocks, and run murmuration explain."
 
+      - alert: MurmurationNoRedundancy
+        expr: max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="no_redundancy"}[2m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A service of {{ $labels.job }} has shards with only one replica."
+          description: "Start it on more nodes, and run murmuration shards --wait."
+
       - alert: MurmurationEffectsNotRepeated
         expr: max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="effects_not_repeated"}[2m])) > 0
         labels: {severity: warning}

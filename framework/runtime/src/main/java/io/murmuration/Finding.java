@@ -262,7 +262,14 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *
          * @since 0.6.0
          */
-        TIMERS_TOO_LATE;
+        TIMERS_TOO_LATE,
+        /**
+         * A service that has started on one node still has shards with a single replica. Its placement group reports
+         * this.
+         *
+         * @since 0.6.0
+         */
+        NO_REDUNDANCY;
 
         /**
          * Returns whether a problem of this kind concerns the replicas and their log, so that a rolling restart should
@@ -274,7 +281,7 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *     {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING}, {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE},
          *     {@link #UPGRADE_PENDING}, {@link #UPGRADE_FAILED}, {@link #UNREADABLE_VALUES}, {@link #INDEX_INVALID},
          *     {@link #INDEX_BLOCKED}, {@link #DISK_LOW}, {@link #DISK_FULL}, {@link #HELD}, {@link #UNDECLARED_DATA},
-         *     {@link #TIMERS_SET_ASIDE}, {@link #TIMERS_TOO_LATE}, {@link #CLOCK_WAS_AHEAD},
+         *     {@link #TIMERS_SET_ASIDE}, {@link #TIMERS_TOO_LATE}, {@link #CLOCK_WAS_AHEAD}, {@link #NO_REDUNDANCY},
          *     {@link #EFFECTS_NOT_REPEATED} and {@link #MEMBER_TOO_SLOW}, which accompanies {@link #MEMBER_BEHIND}
          * @since 0.2.0
          */
@@ -303,6 +310,7 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
                         EFFECTS_NOT_REPEATED,
                         CLOCK_WAS_AHEAD,
                         TIMERS_TOO_LATE,
+                        NO_REDUNDANCY,
                         MEMBER_TOO_SLOW,
                         CPU_STARVED -> false;
                 default -> true;

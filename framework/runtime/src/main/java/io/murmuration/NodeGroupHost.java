@@ -11,6 +11,7 @@ import io.murmuration.actor.node.NodeRuntime;
 import io.murmuration.actor.replica.NodeActivationHolds;
 import io.murmuration.actor.replica.NodeDiskSpace;
 import io.murmuration.actor.replica.NodeLinkWindows;
+import io.murmuration.actor.replica.RedundancyReports;
 import io.murmuration.core.model.DiskLevel;
 import io.murmuration.spi.Ancestry;
 import io.murmuration.spi.CallObserver;
@@ -190,6 +191,11 @@ final class NodeGroupHost implements GroupHost {
     @Override
     public void holdActivation(String group, boolean held) {
         NodeActivationHolds.of(system).set(group, held);
+    }
+
+    @Override
+    public void reportNoRedundancy(String group, @Nullable String message) {
+        RedundancyReports.of(system).set(group, message);
     }
 
     Collection<Replica<?>> replicas() {

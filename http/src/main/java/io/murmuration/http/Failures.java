@@ -193,6 +193,8 @@ final class Failures {
         } else if (failure instanceof NotAppliedException.Closed) {
             warn(source, failure);
             return retry(Code.UNAVAILABLE, outcome, "This node does not serve the request now.");
+        } else if (RefusalCause.NODES_AWAITED.isQuotedIn(failure.getMessage())) {
+            return retry(Code.UNAVAILABLE, outcome, "The service is waiting for more nodes to start." + SEE_LOG);
         }
         return retry(Code.UNAVAILABLE, outcome, "No leader answered in time, or earlier requests took too long.");
     }

@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * must be the same on all nodes. Immutable.
  *
  * <pre>{@code
- * ShardedGroup.of("bank", Ledger.machine(), BankCommand.class, BankCommand::account, ShardSettings.ofShards(12))
- *     .routing(BalanceOf.class, BalanceOf::account);
+ * ShardedService bank = node.start(ShardedGroup.of("bank", Account.machine()));
  * }</pre>
  *
  * <p>A fold sends a command to another key by emitting it as an effect. Such an effect needs no handler: it is applied
@@ -49,6 +48,9 @@ public final class ShardedGroup<S> {
     /** The version of the hash that maps keys to shards. A service keeps the one that it was created with. */
     public static final int KEY_HASH_VERSION = 1;
 
+    /** Services store it, so it can never change. */
+    private static final int DEFAULT_SHARDS = 12;
+
     private static final int GROUP_NAME_LENGTH_MAX = 64;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,48}");
 
@@ -58,6 +60,7 @@ public final class ShardedGroup<S> {
     private final ShardSettings settings;
     private final @Nullable String role;
     private final boolean byEntityKey;
+    private final boolean startsOnOneNode;
     private final Partitions partitions;
 
     private ShardedGroup(
@@ -66,13 +69,15 @@ public final class ShardedGroup<S> {
             Map<Class<?>, Function<Object, String>> keys,
             ShardSettings settings,
             @Nullable String role,
-            boolean byEntityKey) {
+            boolean byEntityKey,
+            boolean startsOnOneNode) {
         this.group = group;
         this.commands = commands;
         this.keys = Map.copyOf(keys);
         this.settings = settings;
         this.role = role;
         this.byEntityKey = byEntityKey;
+        this.startsOnOneNode = startsOnOneNode;
         this.partitions = Partitions.of(group.machine());
         EntityState<?> entities = EntityState.in(machine().initial());
         require(
@@ -138,7 +143,23 @@ public final class ShardedGroup<S> {
                                     : "; pass the sealed interface of all commands."));
             keys.put(type, command -> key.apply(commands.cast(command)));
         }
-        return new ShardedGroup<>(Group.of(name, machine), commands, keys, settings, null, false);
+        return new ShardedGroup<>(Group.of(name, machine), commands, keys, settings, null, false, false);
+    }
+
+    /**
+     * Defines a service of entities with 12 shards, a number that no later release changes. It
+     * {@linkplain #startingOnOneNode starts on one node}, and has three replicas of each shard once three nodes have
+     * joined.
+     *
+     * @param name 1 to 48 letters, digits, hyphens and underscores
+     * @param machine the machine, from {@link Entities#startingFrom}
+     * @param <E> the type of an entity
+     * @return the definition
+     * @throws IllegalArgumentException if the name is invalid, or the machine has calls but no partitions
+     * @since 0.6.0
+     */
+    public static <E> ShardedGroup<Entities<E>> of(String name, StateMachine<Entities<E>> machine) {
+        return of(name, machine, ShardSettings.ofShards(DEFAULT_SHARDS)).startingOnOneNode();
     }
 
     /**
@@ -160,7 +181,7 @@ public final class ShardedGroup<S> {
         ShardedGroup<Entities<E>> service = routedBy(name, machine, schema.commands(), schema.commandKey(), settings);
         Map<Class<?>, Function<Object, String>> keys = new HashMap<>(service.keys);
         keys.putAll(schema.queryKeys());
-        return new ShardedGroup<>(service.group, service.commands, keys, settings, null, true);
+        return new ShardedGroup<>(service.group, service.commands, keys, settings, null, true, false);
     }
 
     /**
@@ -204,7 +225,7 @@ public final class ShardedGroup<S> {
                     all.put(type, query -> key.apply(queries.cast(query))) == null,
                     type.getSimpleName() + " has a key function already; remove one of the two.");
         }
-        return new ShardedGroup<>(group, commands, all, settings, role, byEntityKey);
+        return new ShardedGroup<>(group, commands, all, settings, role, byEntityKey, startsOnOneNode);
     }
 
     /**
@@ -224,7 +245,8 @@ public final class ShardedGroup<S> {
                     "The effect " + sent.getSimpleName() + " is a command, so it is sent to the shard of its key."
                             + " Remove its handler.");
         }
-        return new ShardedGroup<>(group.handling(type, handler), commands, keys, settings, role, byEntityKey);
+        return new ShardedGroup<>(
+                group.handling(type, handler), commands, keys, settings, role, byEntityKey, startsOnOneNode);
     }
 
     /**
@@ -249,7 +271,8 @@ public final class ShardedGroup<S> {
      * @return a copy of this definition with the settings
      */
     public ShardedGroup<S> delivering(DeliverySettings settings) {
-        return new ShardedGroup<>(group.delivering(settings), commands, keys, this.settings, role, byEntityKey);
+        return new ShardedGroup<>(
+                group.delivering(settings), commands, keys, this.settings, role, byEntityKey, startsOnOneNode);
     }
 
     /**
@@ -260,7 +283,28 @@ public final class ShardedGroup<S> {
      */
     public ShardedGroup<S> onRole(String clusterRole) {
         require(!clusterRole.isBlank(), "The role is empty; pass an entry of pekko.cluster.roles.");
-        return new ShardedGroup<>(group, commands, keys, settings, clusterRole, byEntityKey);
+        return new ShardedGroup<>(group, commands, keys, settings, clusterRole, byEntityKey, startsOnOneNode);
+    }
+
+    /**
+     * Lets the service run on fewer nodes than its replication factor. Each shard then has one replica, on the first of
+     * {@code murmuration.members}. Once enough nodes have joined, it gets all the others in one step, while it serves.
+     * You can add or remove this call in any release.
+     *
+     * @return a copy of this definition that does not wait for more nodes than {@code murmuration.members}
+     * @since 0.6.0
+     */
+    public ShardedGroup<S> startingOnOneNode() {
+        return new ShardedGroup<>(group, commands, keys, settings, role, byEntityKey, true);
+    }
+
+    /**
+     * {@return whether shards have one replica until there are nodes for all}
+     *
+     * @since 0.6.0
+     */
+    public boolean startsOnOneNode() {
+        return startsOnOneNode && replicationFactor() > 1;
     }
 
     /**
@@ -272,7 +316,8 @@ public final class ShardedGroup<S> {
      * @since 0.3.0
      */
     public ShardedGroup<S> withSettings(ShardSettings size) {
-        return new ShardedGroup<>(group, commands, keys, Objects.requireNonNull(size), role, byEntityKey);
+        return new ShardedGroup<>(
+                group, commands, keys, Objects.requireNonNull(size), role, byEntityKey, startsOnOneNode);
     }
 
     /**
@@ -298,7 +343,7 @@ public final class ShardedGroup<S> {
                 "The machine has " + Partitions.of(machine) + ", but " + name() + " has " + partitions
                         + "; define a new service.");
         Group<S> replaced = new Group<>(name(), machine, handlers(), delivery());
-        return new ShardedGroup<>(replaced, commands, keys, settings, role, byEntityKey);
+        return new ShardedGroup<>(replaced, commands, keys, settings, role, byEntityKey, startsOnOneNode);
     }
 
     /** {@return the service's name} */

@@ -109,6 +109,10 @@ record RestoreSteps(
             if (written.layout().isSharded() && !written.hosts().zoneList().isEmpty()) {
                 words.addAll(List.of("--zones", written.hosts().zoneList()));
             }
+            if (written.layout().isSharded()
+                    && written.hosts().names().size() < written.layout().replicationFactor()) {
+                words.add("--fewer-nodes");
+            }
             lines.add(new Line(node, words));
         }
         return new Step(

@@ -85,6 +85,12 @@ public final class RestoreCommand implements Callable<Integer> {
             description = "The members' zones, over which the replicas of each shard are spread.")
     private Map<String, String> zones = new TreeMap<>();
 
+    @Option(
+            names = "--fewer-nodes",
+            description = "Accepts fewer members than a service's replication factor, such as one. The service adds the"
+                    + " other replicas when more nodes join.")
+    private boolean fewerNodes;
+
     @Mixin
     private AdvanceOption advance;
 
@@ -182,7 +188,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
     private void check(Path file, List<String> members) throws IOException {
         if (Files.isDirectory(file)) {
-            ServiceRestore service = ServiceRestore.check(file, members, zones, output);
+            ServiceRestore service = ServiceRestore.check(file, members, zones, fewerNodes, output);
             String layout = service.layout();
             for (int i = 0; i < service.backups().size(); i++) {
                 add(service.backups().get(i), service.voters().get(i), layout);

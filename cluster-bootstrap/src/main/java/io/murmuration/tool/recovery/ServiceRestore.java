@@ -26,13 +26,15 @@ record ServiceRestore(BackupManifest manifest, List<BackupSource> backups, List<
     private static final int PLACEMENT_VOTERS = 3;
 
     /** Reads all files, including those of other nodes, so that a bad backup is refused on every node alike. */
-    static ServiceRestore check(Path directory, List<String> members, Map<String, String> zones, Output output)
+    static ServiceRestore check(
+            Path directory, List<String> members, Map<String, String> zones, boolean fewerNodes, Output output)
             throws IOException {
         BackupManifest manifest = BackupManifest.read(directory);
         int factor = manifest.replicationFactor();
-        if (members.size() < factor) {
+        if (members.size() < factor && !fewerNodes) {
             throw new IOException("The service " + manifest.service() + " has the replication factor " + factor
-                    + ", but --members lists " + members.size() + ". List at least " + factor + " nodes.");
+                    + ", but --members lists " + members.size() + ". List at least " + factor
+                    + " nodes, or pass --fewer-nodes to start with less redundancy.");
         }
         output.progress(String.format(
                 Locale.ROOT, "Checking %,d files in %s ...", manifest.groups().size(), directory));

@@ -28,15 +28,17 @@ public sealed interface StatusPart {
      * @param quiescent whether the group is quiescent, so that silence is normal
      * @param silenceNanos the time since the last message of each node that has sent one
      * @param starvation the cause and the remedy if this node is starved of CPU, and so hears everything late
+     * @param noRedundancy a message if the group's service has shards without other members
      */
     record Contacts(
             boolean quiescent,
             Map<String, Long> silenceNanos,
-            @Nullable String starvation) {
+            @Nullable String starvation,
+            @Nullable String noRedundancy) {
         public static final Contacts NONE = new Contacts(false, Map.of());
 
         public Contacts(boolean quiescent, Map<String, Long> silenceNanos) {
-            this(quiescent, silenceNanos, null);
+            this(quiescent, silenceNanos, null, null);
         }
     }
 

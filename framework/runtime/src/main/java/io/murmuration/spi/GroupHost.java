@@ -116,6 +116,14 @@ public interface GroupHost {
     default void holdActivation(String group, boolean held) {}
 
     /**
+     * Sets the message of the finding {@code NO_REDUNDANCY} that this node's replica of a group reports, or ends that
+     * finding with null.
+     *
+     * @since 0.6.0
+     */
+    default void reportNoRedundancy(String group, @Nullable String message) {}
+
+    /**
      * {@return whether this node reports that it is starved of CPU, so that it should not be given leaderships}
      *
      * @since 0.4.0

@@ -134,7 +134,10 @@ final class PlacementGroup {
     private CompletionStage<?> plan() {
         Replica<?> replica = Objects.requireNonNull(slot.replica(), "The placement group has stopped on this node.");
         return replica.readLocal(PlacementMap.class::cast)
-                .thenApplyAsync(map -> history.plan(map.value(), settings.bytes(), settings.repairs()), blocking)
+                .thenApplyAsync(
+                        map -> history.plan(
+                                map.value(), settings.bytes(), settings.repairs(), definition.startsOnOneNode()),
+                        blocking)
                 .thenCompose(next -> {
                     CompletionStage<?> applied = CompletableFuture.completedFuture(null);
                     for (Command<?> command : next.first()) {
@@ -158,7 +161,7 @@ final class PlacementGroup {
         CompletionStage<?> request = switch (move.kind()) {
             case REPLICA ->
                 move.to() == null
-                        ? group.retainMembers(move.voters(), REQUEST_TIMEOUT)
+                        ? group.retainMembers(move.voters(), Objects.requireNonNull(move.from()), REQUEST_TIMEOUT)
                         : group.setMembers(move.voters(), REQUEST_TIMEOUT);
             case REPAIR -> group.replace(Objects.requireNonNull(move.to()), REQUEST_TIMEOUT);
             case LEADER -> group.transferLeadership(Objects.requireNonNull(move.to()), REQUEST_TIMEOUT);

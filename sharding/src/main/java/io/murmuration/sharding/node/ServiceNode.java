@@ -8,6 +8,7 @@ import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.sharding.LocalShards;
 import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.placement.Growth;
 import io.murmuration.sharding.placement.NodeEntry;
 import io.murmuration.sharding.placement.PlacementCommand.Adopt;
 import io.murmuration.sharding.placement.PlacementCommand.Drain;
@@ -49,6 +50,7 @@ public final class ServiceNode {
     private final NodeContext context;
     private final String service;
     private final boolean host;
+    private final boolean startsOnOneNode;
     private final ShardingSettings settings;
     private final Scheduler scheduler;
     private final PlacementGroup group;
@@ -56,6 +58,7 @@ public final class ServiceNode {
     private final Agent agent;
     private final DropGate drops;
     private final StartCheck startCheck;
+    private final CreationWait creation;
     private final Rounds rounds;
     private final DuplicateNodeNameGuard nameGuard;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -88,6 +91,8 @@ public final class ServiceNode {
         this.context = context;
         this.service = definition.name();
         this.host = host;
+        this.startsOnOneNode = definition.startsOnOneNode();
+        this.creation = new CreationWait(context, service);
         this.settings = context.settings();
         this.scheduler = context.scheduler();
         this.rounds = new Rounds(scheduler, this::attempt);
@@ -168,6 +173,11 @@ public final class ServiceNode {
             return refuse(map, created).thenApply(done -> settings.refresh());
         }
         context.groups().holdActivation(group.name(PlacementMap.PLACEMENT), false);
+        creation.note(Planning.awaited(map, startsOnOneNode));
+        if (startsOnOneNode) {
+            context.groups()
+                    .reportNoRedundancy(group.name(PlacementMap.PLACEMENT), Growth.lackOfRedundancy(service, map));
+        }
         if (!searchedDisk && map.nodes().containsKey(settings.node())) {
             // A former host serves its replicas until they have moved, and then erases them.
             return resumeStored().thenApply(done -> Duration.ZERO);
@@ -357,11 +367,11 @@ public final class ServiceNode {
         return wait.whenCompleteAsync((done, failed) -> {}, scheduler); // A callback must not block the agent.
     }
 
-    /** {@return a caller's request, which fails with the reason if this node refuses to create the service} */
+    /** {@return a caller's request, which fails with the reason if the service is not created yet} */
     public <R> CompletionStage<R> explained(CompletionStage<R> request) {
-        return group.copy().header().revision() > 0
+        return group.copy().header().assigned() > 0
                 ? request
-                : CreationRefusal.explain(request, group.slot(PlacementMap.PLACEMENT)::replica);
+                : creation.explain(request, group.slot(PlacementMap.PLACEMENT)::replica);
     }
 
     /** {@return a stage that completes with the reason if this node's definition does not match the service} */
@@ -379,7 +389,7 @@ public final class ServiceNode {
                 throw new NotAppliedException.Closed("This node's definition of the service " + service
                         + " is refused: " + group.identity().mismatch(created));
             }
-            return PlacementView.of(service, created, map, group::name, current);
+            return PlacementView.of(service, created, map, group::name, current, startsOnOneNode);
         });
     }
 
@@ -403,7 +413,7 @@ public final class ServiceNode {
         PlacementMap map = group.copy();
         // Without a map, it has to try first, because it may have lost the disk with its shards.
         return map.header().revision() > 0
-                ? map.header().assigned() == 0 || Planning.awaited(map) != null
+                ? map.header().assigned() == 0 || Planning.awaited(map, startsOnOneNode) != null
                 : failure != null;
     }
 
@@ -429,7 +439,7 @@ public final class ServiceNode {
             return "This node is starting its replicas of the service " + service + "." + cause;
         }
         if (map.header().revision() > 0) {
-            String awaited = Planning.awaited(map);
+            String awaited = Planning.awaited(map, startsOnOneNode);
             if (awaited == null && map.header().assigned() == 0) {
                 return "The service " + service + " is assigning its shards.";
             }

@@ -30,6 +30,11 @@ public record Move(
         return kind != Placement.MoveKind.LEADER && (node.equals(from) || node.equals(to));
     }
 
+    /** A move that removes no voter may add others besides its target. */
+    boolean needs(String node) {
+        return node.equals(to) || (kind == Placement.MoveKind.REPLICA && from == null && voters.contains(node));
+    }
+
     Move asRequested() {
         return new Move(id, kind, from, to, voters, started, true);
     }

@@ -33,7 +33,8 @@ final class MoveFolds {
         return shard == PlacementMap.PLACEMENT ? "placement" : "shard-" + shard;
     }
 
-    static Move start(MapEditor map, Proposal proposal) {
+    /** The move also adds {@code further} voters. The group's leader waits for their replicas to start. */
+    static Move start(MapEditor map, Proposal proposal, List<String> further) {
         ShardEntry shard = map.shard(proposal.shard());
         List<String> voters = new ArrayList<>(shard.voters());
         if (proposal.kind() == MoveKind.REPLICA) {
@@ -42,6 +43,7 @@ final class MoveFolds {
                 voters.add(proposal.to());
             }
         }
+        voters.addAll(further);
         Move move = new Move(
                 map.meta.index(), proposal.kind(), proposal.from(), proposal.to(), voters, map.meta.time(), false);
         map.put(shard.withMove(move, shard.failure()));

@@ -33,19 +33,21 @@ public final class MoveHistory {
     /**
      * What to do next.
      *
-     * @param first the commands that end the moves and backoffs in the way of a repair, to be applied in order
+     * @param first the commands that end the moves and backoffs in the way of a repair, or that start the
+     *     {@link Growth}, to be applied in order
      */
     public record Next(List<Command<?>> first, Planned plan) {}
 
     /** Takes the arguments of {@link Planning#plan}. */
-    public synchronized Next plan(PlacementMap map, int bytes, boolean repairs) {
-        Planned plan = Planning.plan(withFailedTransfers(map), bytes, repairs);
+    public synchronized Next plan(PlacementMap map, int bytes, boolean repairs, boolean startsOnOneNode) {
+        Planned plan = Planning.plan(withFailedTransfers(map), bytes, repairs, startsOnOneNode);
         List<ShardEntry> balancing = map.shards().values().stream()
                 .filter(shard -> isBalancing(map, shard))
                 .toList();
         List<Command<?>> first = List.of();
         if (!balancing.isEmpty()) {
-            Set<Integer> waiting = restored(map, Planning.plan(without(map, balancing), bytes, repairs));
+            Set<Integer> waiting =
+                    restored(map, Planning.plan(without(map, balancing), bytes, repairs, startsOnOneNode));
             waiting.removeAll(restored(map, plan));
             first = makeWay(balancing, waiting);
         }
@@ -54,7 +56,7 @@ public final class MoveHistory {
             return new Next(first, new Planned(plan.inputsRevision(), 0, List.of(), List.of(), plan.why()));
         }
         plan.moves().forEach(move -> proposed.put(move.shard(), move));
-        return new Next(first, plan);
+        return new Next(startsOnOneNode ? List.copyOf(Growth.plan(map)) : List.of(), plan);
     }
 
     /** Counts a transfer as in progress while it awaits its retry, or the other shards would try its target in turn. */

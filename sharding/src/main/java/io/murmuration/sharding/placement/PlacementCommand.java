@@ -85,6 +85,9 @@ public sealed interface PlacementCommand {
             @Nullable String from,
             @Nullable String to) {}
 
+    /** Starts a move that adds several voters at once. It is void unless the group's only one is {@code voter}. */
+    record Grow(int shard, String voter, List<String> added) implements PlacementCommand, Command<Void> {}
+
     /** Asks whether a move is still in progress. Unlike a query, a command notices that the group was restored. */
     record ConfirmMove(int shard, long id) implements PlacementCommand, Command<Boolean> {}
 

@@ -7,6 +7,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.placement.PlacementCommand.Adopt;
 import io.murmuration.sharding.placement.PlacementCommand.ConfirmMove;
 import io.murmuration.sharding.placement.PlacementCommand.Drain;
+import io.murmuration.sharding.placement.PlacementCommand.Grow;
 import io.murmuration.sharding.placement.PlacementCommand.Leave;
 import io.murmuration.sharding.placement.PlacementCommand.MoveRequested;
 import io.murmuration.sharding.placement.PlacementCommand.MoveTimeout;
@@ -35,6 +36,7 @@ public final class PlacementMachine {
             .on(NodeTimeout.class, editing(NodeFolds::timeout))
             .on(PlanDue.class, editing((map, due) -> PlanFolds.due(map)))
             .on(Planned.class, editing(PlanFolds::planned))
+            .on(Grow.class, editing(PlanFolds::grow))
             .on(ConfirmMove.class, editing(MoveFolds::confirm))
             .on(MoveRequested.class, editing(MoveFolds::requested))
             .on(MoveTimeout.class, editing(MoveFolds::timeout))

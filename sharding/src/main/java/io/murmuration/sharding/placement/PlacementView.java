@@ -35,14 +35,19 @@ public final class PlacementView {
      * @param current false if the map may be from before this node started
      */
     public static Placement of(
-            String service, ServiceIdentity identity, PlacementMap map, IntFunction<String> groups, boolean current) {
+            String service,
+            ServiceIdentity identity,
+            PlacementMap map,
+            IntFunction<String> groups,
+            boolean current,
+            boolean startsOnOneNode) {
         PlacementView view = new PlacementView(map, groups);
         List<Placement.Shard> shards = IntStream.range(0, identity.shards())
                 .mapToObj(map::shard)
                 .map(shard -> new Placement.Shard(
                         shard.number(), groups.apply(shard.number()), shard.voters(), map.leader(shard)))
                 .toList();
-        String why = view.whyNotBalanced();
+        String why = view.whyNotBalanced(startsOnOneNode);
         if (why == null && !current) {
             why = "This node has not reported to the placement map yet, so the map may be out of date.";
         }
@@ -127,8 +132,8 @@ public final class PlacementView {
         return moves;
     }
 
-    private @Nullable String whyNotBalanced() {
-        String awaited = Planning.awaited(map);
+    private @Nullable String whyNotBalanced(boolean startsOnOneNode) {
+        String awaited = Planning.awaited(map, startsOnOneNode);
         if (awaited != null) {
             return awaited;
         }

@@ -2,6 +2,7 @@ package io.murmuration.sharding.placement;
 
 import io.murmuration.machine.Applied;
 import io.murmuration.sharding.Placement.MoveKind;
+import io.murmuration.sharding.placement.PlacementCommand.Grow;
 import io.murmuration.sharding.placement.PlacementCommand.Planned;
 import io.murmuration.sharding.placement.PlacementCommand.Proposal;
 import java.util.ArrayList;
@@ -24,20 +25,17 @@ final class PlanFolds {
         map.planning = false;
         map.why = plan.why();
         assign(map, plan);
-        List<Move> moves = map.map().shards().values().stream()
-                .map(ShardEntry::move)
-                .filter(Objects::nonNull)
-                .collect(Collectors.toCollection(ArrayList::new));
+        List<Move> moves = movesIn(map.map());
         boolean deferred = false;
         for (Proposal proposal : plan.moves()) {
             if (!isValid(map, proposal) || !isWithinLimits(map, proposal, moves)) {
                 continue;
             }
             if (proposal.kind() == MoveKind.LEADER) {
-                moves.add(MoveFolds.start(map, proposal));
+                moves.add(MoveFolds.start(map, proposal, List.of()));
             } else if (map.meta.elapsed().compareTo(map.nextMove) >= 0) {
                 map.nextMove = map.meta.elapsed().plus(map.rules.moveInterval());
-                moves.add(MoveFolds.start(map, proposal));
+                moves.add(MoveFolds.start(map, proposal, List.of()));
             } else {
                 deferred = true;
             }
@@ -46,6 +44,24 @@ final class PlanFolds {
             map.replan();
         } else if (deferred) {
             map.planIn(map.nextMove.minus(map.meta.elapsed()));
+        }
+        return map.done();
+    }
+
+    static List<Move> movesIn(PlacementMap map) {
+        return map.shards().values().stream()
+                .map(ShardEntry::move)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    static Applied<PlacementMap, Void> grow(MapEditor map, Grow grow) {
+        List<Proposal> additions = grow.added().stream()
+                .map(node -> new Proposal(grow.shard(), List.of(grow.voter()), MoveKind.REPLICA, null, node))
+                .toList();
+        if (additions.stream().allMatch(addition -> isValid(map, addition))
+                && isWithinLimits(map, additions.get(0), movesIn(map.map()))) {
+            MoveFolds.start(map, additions.get(0), grow.added().subList(1, additions.size()));
         }
         return map.done();
     }

@@ -12,6 +12,8 @@ import io.murmuration.sharding.plan.Planner;
 import io.murmuration.sharding.plan.ShardInfo;
 import io.murmuration.sharding.plan.Step;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,18 +33,25 @@ public final class Planning {
      * {@return the next initial members or moves, within a budget of bytes}
      *
      * @param repairs false if an operator must replace a lost disk
+     * @param startsOnOneNode whether groups with one voter are left to {@link Growth}
      */
-    public static Planned plan(PlacementMap map, int bytes, boolean repairs) {
+    public static Planned plan(PlacementMap map, int bytes, boolean repairs, boolean startsOnOneNode) {
         Header header = map.header();
         ServiceIdentity identity = header.identity();
-        String waiting = awaited(map);
+        String waiting = awaited(map, startsOnOneNode);
         if (identity == null || waiting != null) {
             return new Planned(header.inputsRevision(), 0, List.of(), List.of(), waiting);
         }
         if (header.assigned() == identity.shards()) {
-            return moves(map, identity, bytes, repairs);
+            return moves(map, identity, bytes, repairs, startsOnOneNode);
         }
         List<NodeInfo> hosts = hosts(map).stream().map(Planning::info).toList();
+        if (hosts.size() < identity.replicationFactor()) {
+            List<String> members = header.rules().initialMembers();
+            hosts = List.of(Collections.min(
+                    hosts,
+                    Comparator.comparingInt(host -> Math.floorMod(members.indexOf(host.name()), members.size() + 1))));
+        }
         List<List<String>> rest = Planner.initial(identity.shards(), identity.replicationFactor(), hosts)
                 .subList(header.assigned(), identity.shards());
         return new Planned(
@@ -54,7 +63,7 @@ public final class Planning {
     }
 
     /** {@return what the creation of the service is waiting for, or null} */
-    public static @Nullable String awaited(PlacementMap map) {
+    public static @Nullable String awaited(PlacementMap map, boolean startsOnOneNode) {
         ServiceIdentity identity = map.header().identity();
         List<String> members = map.header().rules().initialMembers();
         if (identity != null && map.header().assigned() == identity.shards()) {
@@ -74,19 +83,24 @@ public final class Planning {
                     + " of murmuration.members to start it with the same definition.";
         }
         int hosts = hosts(map).size();
-        return hosts >= identity.replicationFactor()
+        return hosts >= (startsOnOneNode ? 1 : identity.replicationFactor())
                 ? null
                 : "The service is not created yet. Its replication factor is " + identity.replicationFactor()
                         + ", but the number of nodes that can host replicas is " + hosts + ". Start it on more nodes.";
     }
 
-    private static List<NodeEntry> hosts(PlacementMap map) {
+    static List<NodeEntry> hosts(PlacementMap map) {
         return map.nodes().values().stream()
                 .filter(node -> node.alive() && node.hosts())
                 .toList();
     }
 
-    private static Planned moves(PlacementMap map, ServiceIdentity identity, int bytes, boolean repairs) {
+    static int placementVoters(ServiceIdentity identity, int hosts) {
+        return Math.max(1, Math.min(Math.max(PLACEMENT_VOTERS_MIN, identity.replicationFactor()), hosts));
+    }
+
+    private static Planned moves(
+            PlacementMap map, ServiceIdentity identity, int bytes, boolean repairs, boolean grows) {
         Rules rules = map.header().rules();
         Set<String> voters = new HashSet<>();
         map.shards().values().forEach(shard -> voters.addAll(shard.voters()));
@@ -101,17 +115,17 @@ public final class Planning {
                         node.hosts() || (node.profile().host() && !node.draining() && ownVoters.contains(node.name())))
                 .count();
         Plan own = Planner.plan(
-                Math.max(1, Math.min(Math.max(PLACEMENT_VOTERS_MIN, identity.replicationFactor()), hosts)),
+                placementVoters(identity, hosts),
                 nodes.stream()
                         .map(node -> new NodeInfo(node.name(), node.zone(), node.availability(), false))
                         .toList(),
-                List.of(info(map, map.shard(PlacementMap.PLACEMENT), 0, repairs)),
+                List.of(info(map, map.shard(PlacementMap.PLACEMENT), 0, repairs, grows)),
                 new Limits(1, 1, 0));
         Plan plan = Planner.plan(
                 identity.replicationFactor(),
                 nodes,
                 IntStream.range(0, identity.shards())
-                        .mapToObj(number -> info(map, map.shard(number), number, repairs))
+                        .mapToObj(number -> info(map, map.shard(number), number, repairs, grows))
                         .toList(),
                 new Limits(rules.concurrentMoves(), rules.concurrentMovesPerNode(), rules.concurrentTransfers()));
         List<Proposal> moves = new ArrayList<>();
@@ -176,7 +190,7 @@ public final class Planning {
                 node.name(), node.profile().zone(), availability, node.profile().avoidsLeadership());
     }
 
-    private static ShardInfo info(PlacementMap map, ShardEntry shard, int number, boolean repairs) {
+    private static ShardInfo info(PlacementMap map, ShardEntry shard, int number, boolean repairs, boolean grows) {
         Move move = shard.move();
         Set<String> barred = new HashSet<>(shard.holders());
         if (shard.failure() != null && shard.failure().avoid() != null) {
@@ -191,6 +205,7 @@ public final class Planning {
                 barred,
                 move == null ? null : new Step(number, move.kind(), move.from(), move.to()),
                 shard.backingOff()
+                        || (grows && shard.voters().size() == 1)
                         || (!repairs && awaitingRepair(map, shard).findAny().isPresent()));
     }
 }

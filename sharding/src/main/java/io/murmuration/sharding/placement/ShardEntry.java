@@ -94,7 +94,7 @@ public record ShardEntry(
 
     /** {@return whether a node must run a replica} */
     public boolean needs(String node) {
-        return voters().contains(node) || initial.contains(node) || (move != null && node.equals(move.to()));
+        return voters().contains(node) || initial.contains(node) || (move != null && move.needs(node));
     }
 
     /** {@return whether a node holds a replica that the group does not use} */

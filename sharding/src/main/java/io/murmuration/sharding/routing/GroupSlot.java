@@ -92,14 +92,16 @@ public final class GroupSlot {
     }
 
     /**
-     * Removes all members except these voters, and is declined if one of them no longer votes. A learner that seemed
-     * left over may have taken its place since, and {@link #setMembers} would undo that change.
+     * Removes a member and all learners, and is declined unless that leaves exactly these voters. Learners that seemed
+     * left over may have become voters since, and {@link #setMembers} would undo that change.
      */
-    public CompletionStage<MembersView> retainMembers(Collection<String> voters, Duration timeout) {
+    public CompletionStage<MembersView> retainMembers(Collection<String> voters, String removed, Duration timeout) {
         // Removing nobody returns the committed members, and never completes in the middle of another change.
         return routes.submit(
                         timeout, true, (target, left) -> admin(target).members().remove(NOBODY, left))
                 .thenCompose(members -> members.voters().containsAll(voters)
+                                && members.voters().stream()
+                                        .allMatch(voter -> voters.contains(voter) || voter.equals(removed))
                         ? setMembers(voters, timeout)
                         : CompletableFuture.failedFuture(new DeclinedException(
                                 "The voters have changed to " + String.join(", ", members.voters()) + ".")));

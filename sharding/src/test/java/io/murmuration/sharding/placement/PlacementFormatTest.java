@@ -10,6 +10,7 @@ import io.murmuration.sharding.placement.NodeEntry.Health;
 import io.murmuration.sharding.placement.PlacementCommand.Adopt;
 import io.murmuration.sharding.placement.PlacementCommand.ConfirmMove;
 import io.murmuration.sharding.placement.PlacementCommand.Drain;
+import io.murmuration.sharding.placement.PlacementCommand.Grow;
 import io.murmuration.sharding.placement.PlacementCommand.Held;
 import io.murmuration.sharding.placement.PlacementCommand.Leave;
 import io.murmuration.sharding.placement.PlacementCommand.Led;
@@ -120,7 +121,8 @@ final class PlacementFormatTest {
                 new PlacementMap(
                         HEADER,
                         TreePMap.singleton("a", NodeEntry.unknown("a", TIME).withDrops(List.of("notes"))),
-                        TreePMap.empty()));
+                        TreePMap.empty()),
+                new Grow(1, "a", List.of("b", "c")));
     }
 
     @Test

@@ -107,7 +107,7 @@ final class MoveHistoryTest {
                 .mapToObj(shard -> new Held(shard, Holding.HELD))
                 .toArray(Held[]::new);
         NODES.forEach(node -> report(node));
-        apply(history.plan(map, 10_000, true).plan());
+        apply(history.plan(map, 10_000, true, false).plan());
         NODES.forEach(node -> report(node, all));
         for (int shard = 0; shard < leaders.length; shard++) {
             var configuration = new ReportedConfiguration("g", 1, 1, leaders[shard], NODES, List.of());
@@ -121,7 +121,7 @@ final class MoveHistoryTest {
         int rounds = 0;
         do {
             assertThat(rounds++).isLessThan(4);
-            next = history.plan(map, 10_000, true);
+            next = history.plan(map, 10_000, true, false);
             next.first().forEach(this::apply);
             apply(next.plan());
         } while (!next.first().isEmpty());

@@ -130,7 +130,7 @@ final class PlacementMachineTest {
     }
 
     private Placement placement() {
-        return PlacementView.of("s", IDENTITY, map, shard -> "s-" + shard, true);
+        return PlacementView.of("s", IDENTITY, map, shard -> "s-" + shard, true, false);
     }
 
     @Test
@@ -140,10 +140,10 @@ final class PlacementMachineTest {
         apply(unreachable("c"));
         pass(REPLACE_AFTER);
         assertThat(node("c").health()).isEqualTo(NodeEntry.Health.DEAD);
-        assertThat(Planning.plan(map, 1_000, true).moves()).isEmpty();
+        assertThat(Planning.plan(map, 1_000, true, false).moves()).isEmpty();
 
         apply(new Drain("c", true));
-        assertThat(Planning.plan(map, 1_000, true).moves())
+        assertThat(Planning.plan(map, 1_000, true, false).moves())
                 .extracting(Proposal::from)
                 .containsExactly("c");
     }
@@ -172,10 +172,10 @@ final class PlacementMachineTest {
         apply(new ReportNode(three, "d", 0, HOST, List.of(new Held(0, Holding.HELD))));
         apply(new Drain("c", true));
 
-        assertThat(Planning.plan(map, 1_000, true).moves())
+        assertThat(Planning.plan(map, 1_000, true, false).moves())
                 .extracting(Proposal::kind)
                 .contains(MoveKind.REPAIR);
-        assertThat(Planning.plan(map, 1_000, false).moves())
+        assertThat(Planning.plan(map, 1_000, false, false).moves())
                 .extracting(Proposal::kind)
                 .doesNotContain(MoveKind.REPAIR);
     }
@@ -185,7 +185,9 @@ final class PlacementMachineTest {
         running();
         apply(unreachable("b"));
 
-        assertThat(Planning.plan(map, 1_000, true).why()).startsWith("Shard 0").endsWith("Also without a quorum: 1.");
+        assertThat(Planning.plan(map, 1_000, true, false).why())
+                .startsWith("Shard 0")
+                .endsWith("Also without a quorum: 1.");
     }
 
     @Test
@@ -204,11 +206,11 @@ final class PlacementMachineTest {
         apply(unreachable());
         apply(report("a"));
         apply(report("c"));
-        assertThat(Planning.plan(map, 1_000, true).initial()).isEmpty();
+        assertThat(Planning.plan(map, 1_000, true, false).initial()).isEmpty();
         assertThat(placement().why()).contains("waiting for b of murmuration.members");
 
         apply(report("b"));
-        apply(Planning.plan(map, 1_000, true));
+        apply(Planning.plan(map, 1_000, true, false));
         List<String> initial = map.shard(0).initial();
         assertThat(initial).hasSize(2);
         apply(new Planned(0, 0, List.of(List.of("c")), List.of(), null));
@@ -219,9 +221,9 @@ final class PlacementMachineTest {
     void createsNothingOnceANodeReportsAShardThatItDidNotAssign() {
         apply(unreachable());
         FIRST.forEach(node -> apply(report(node)));
-        apply(Planning.plan(map, 1_000, true));
+        apply(Planning.plan(map, 1_000, true, false));
         apply(report("c", new Held(1, Holding.HELD)));
-        apply(Planning.plan(map, 1_000, true));
+        apply(Planning.plan(map, 1_000, true, false));
 
         assertThat(map.shards().values())
                 .hasSize(2)
@@ -337,8 +339,8 @@ final class PlacementMachineTest {
         apply(led(0, 1, 2, "a", "b", "c"));
         apply(new Leave("b"));
         Proposal removal = new Proposal(0, List.of("a", "b", "c"), MoveKind.REPLICA, "b", null);
-        assertThat(Planning.plan(map, 1_000, true).moves()).doesNotContain(removal);
+        assertThat(Planning.plan(map, 1_000, true, false).moves()).doesNotContain(removal);
         apply(new Drain("b", true));
-        assertThat(Planning.plan(map, 1_000, true).moves()).contains(removal);
+        assertThat(Planning.plan(map, 1_000, true, false).moves()).contains(removal);
     }
 }

@@ -87,6 +87,7 @@ final class Mutants {
         all.addAll(PendingWorkMutants.handlersAndOperators());
         all.addAll(HoldMutants.all());
         all.addAll(PlacementMutants.moving());
+        all.addAll(PlacementMutants.growth());
         all.addAll(PlacementMutants.restarts());
         all.addAll(PlacementMutants.secondProcess());
         all.addAll(ShardMutants.histories());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -17,8 +18,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("cpu")
 final class MutantsIT {
+    /** {@code -Dmutants=REGEX} selects those with a match in their name. */
     static List<Mutant> mutants() {
-        return Mutants.all();
+        Pattern wanted = Pattern.compile(System.getProperty("mutants", ""));
+        return Mutants.all().stream()
+                .filter(mutant -> wanted.matcher(mutant.name()).find())
+                .toList();
     }
 
     @ParameterizedTest

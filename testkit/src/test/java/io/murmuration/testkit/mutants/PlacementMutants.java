@@ -54,6 +54,22 @@ final class PlacementMutants {
                                 + "#takesOnlyHintsFromAReplicaThatIsNotAVoter"));
     }
 
+    static List<Mutant> growth() {
+        String growth = "sharding/placement/Growth.java";
+        String test = "io.murmuration.testkit.sim.shards.GrowthTest#";
+        return List.of(
+                Mutant.of("service grows through two voters", "placement", "a new node that fails stops shards")
+                        .patch("sharding/placement/Planning.java", "(grows && shard.voters().size() == 1)", "false")
+                        .caughtByUnitTest(test + "keepsEverythingOnTheFirstNodeUntilThereAreThree"),
+                Mutant.of("stale removal undoes a growth", "placement", "a shard has one replica again")
+                        .patch("sharding/routing/GroupSlot.java", "voter.equals(removed)", "true")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.shards.StaleRemovalTest"
+                                + "#neverRemovesAVoterThatItDoesNotName"),
+                Mutant.of("shards grow before the map", "placement", "a new map can create them again")
+                        .patch(growth, "mapIsAlone ? List.of(own) : map.shards().values()", "map.shards().values()")
+                        .caughtByUnitTest(test + "noShardGrowsBeforeTheMap"));
+    }
+
     static List<Mutant> restarts() {
         String restart = "io.murmuration.testkit.sim.shards.NodeRestartTest#";
         return List.of(

@@ -35,7 +35,6 @@ final class SimulatedCallsTest {
 
     record Remind(String account) implements Change, Command<Void> {}
 
-    // sample callers begins
     static final class Clerks implements Workload {
         @Override
         public Command<?> next(RandomGenerator random, int caller) {
@@ -48,7 +47,6 @@ final class SimulatedCallsTest {
             return "t" + caller + "/clerk";
         }
     }
-    // sample callers ends
 
     private final List<Call> calls = new ArrayList<>();
 

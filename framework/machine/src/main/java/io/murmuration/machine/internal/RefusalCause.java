@@ -70,6 +70,8 @@ public enum RefusalCause {
     REPLY_TOO_LARGE,
     /** A node creates no empty group beside a stored service of its name, or the reverse. */
     STORED_NAMESAKE,
+    /** A sharded service is not created, or not found, until more of its nodes run. */
+    NODES_AWAITED,
     /** Any other failure, including those of the application and the codes of a later release. */
     OTHER;
 
@@ -208,6 +210,7 @@ public enum RefusalCause {
                     NONE_SET_ASIDE,
                     REPLY_TOO_LARGE,
                     STORED_NAMESAKE,
+                    NODES_AWAITED,
                     OTHER -> false;
         };
     }

@@ -143,16 +143,16 @@ public final class ElectionDriver implements Effect.Port {
     }
 
     public StatusPart status() {
-        return status(null);
+        return status(null, null);
     }
 
-    /** The status, with the report that this node is starved, if it is. */
-    public StatusPart status(@Nullable String starvation) {
+    /** The status, with the node's reports that it is starved or that the group's service lacks redundancy. */
+    public StatusPart status(@Nullable String starvation, @Nullable String noRedundancy) {
         long now = host.nanos();
         Map<String, Long> silence = new HashMap<>();
         heardAt.forEach((node, at) -> silence.put(node, now - at));
         return new StatusPart.OfElection(
-                core.view(now), new StatusPart.Contacts(core.isQuiescent(), silence, starvation));
+                core.view(now), new StatusPart.Contacts(core.isQuiescent(), silence, starvation, noRedundancy));
     }
 
     private List<Effect> decide(ElectionMessage message, long now) {

@@ -96,7 +96,14 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
         driver.start();
         return Behaviors.receiveMessage(message -> {
             if (message instanceof ElectionMessage.AskStatus ask) {
-                ask.replyTo().tell(driver.status(monitor == null ? null : monitor.problem()));
+                ask.replyTo()
+                        .tell(
+                                monitor == null
+                                        ? driver.status()
+                                        : driver.status(
+                                                monitor.problem(),
+                                                RedundancyReports.of(actor.getSystem())
+                                                        .get(context.group())));
             } else if (!(message instanceof ReplicaRefs)) {
                 core.suspendPriority(drained.getAsBoolean());
                 driver.receive(message);

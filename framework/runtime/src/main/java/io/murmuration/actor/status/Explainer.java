@@ -62,6 +62,10 @@ public final class Explainer {
     public static Explanation explain(StatusReplies replies) {
         Explainer explainer = new Explainer(replies);
         explainer.collectFindings();
+        String noRedundancy = replies.contacts().noRedundancy();
+        if (noRedundancy != null) {
+            explainer.group(Kind.NO_REDUNDANCY, noRedundancy);
+        }
         explainer.findings.sort(Comparator.comparing(Finding::kind));
         String starvation = replies.contacts().starvation();
         if (starvation != null) {

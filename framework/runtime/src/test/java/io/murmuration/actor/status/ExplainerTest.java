@@ -563,7 +563,8 @@ class ExplainerTest {
         situation.proposes(1, 8);
         situation.runs(T.multipliedBy(6));
         StatusPart starved = new StatusPart.OfElection(
-                situation.election.view(situation.now), new StatusPart.Contacts(false, Map.of(), "It is starved."));
+                situation.election.view(situation.now),
+                new StatusPart.Contacts(false, Map.of(), "It is starved.", null));
 
         Explanation explanation = Explainer.explain(situation.replies().with(starved));
 

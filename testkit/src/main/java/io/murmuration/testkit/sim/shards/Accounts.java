@@ -52,23 +52,26 @@ public final class Accounts implements Workload {
     private final int shards;
     private final int replicas;
     private final int backlog;
+    private final boolean grows;
 
-    /** Chooses the number of shards, their replicas and the backlog's limit from the seed. */
+    /** Chooses the number of shards, their replicas, the backlog's limit and the first nodes from the seed. */
     public Accounts(long seed) {
         SimRandom random = SimRandom.named(seed, "accounts");
         this.shards = random.nextInt(2, 5);
         this.replicas = random.chance(0.1) ? 1 : 3;
         this.backlog = random.chance(0.3) ? SMALL_BACKLOG : 100_000;
+        this.grows = random.chance(0.2);
     }
 
     public ShardedGroup<Ledger> service() {
-        return ShardedGroup.of(
+        ShardedGroup<Ledger> service = ShardedGroup.of(
                         "bank",
                         machine(backlog),
                         BankCommand.class,
                         BankCommand::account,
                         ShardSettings.ofShards(shards).withReplicationFactor(replicas))
                 .routing(Balance.class, Balance::account);
+        return grows ? service.startingOnOneNode() : service;
     }
 
     /** {@return the state machine, with a limit of undelivered commands} */

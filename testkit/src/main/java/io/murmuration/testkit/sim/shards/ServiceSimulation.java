@@ -98,6 +98,8 @@ public final class ServiceSimulation {
         int initial = allowed.contains(Fault.CHANGE_MEMBERS)
                 ? random.nextInt(Math.min(run.nodes(), Math.max(3, service.replicationFactor())), run.nodes() + 1)
                 : run.nodes();
+        // A steady run tolerates no outage, which every restart of a single node is.
+        initial = service.startsOnOneNode() && load == null ? 1 : initial;
         this.rules = new Rules(
                 names.subList(0, initial),
                 timeout.multipliedBy(random.nextInt(20, 80)),

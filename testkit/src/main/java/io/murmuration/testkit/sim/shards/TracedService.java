@@ -173,7 +173,7 @@ final class TracedService {
                     .orElse((value, delivery) -> CompletableFuture.completedFuture(null));
             service = service.handling((Class) effect, (EffectHandler) handler);
         }
-        return service;
+        return application.startsOnOneNode() ? service.startingOnOneNode() : service;
     }
 
     private String keyOf(Object command) {

@@ -23,16 +23,31 @@ final class StaleRemovalTest {
                     bank.service(), Map.of(), null, List.of(), List.of(), bank, null, 3, 3, 1, 0, Set.of(), T, T),
             new Trace(null));
 
-    @Test
-    void neverAddsAVoter() {
+    private GroupSlot slotOfThreeVoters() {
         simulation.nodes().forEach(SimProcess::start);
         simulation.engine().runFor(30 * T.toNanos());
         SimProcess process = simulation.process("n1");
         var group = Group.of(bank.service().placementGroup(), PlacementMachine.MACHINE);
-        var slot = new GroupSlot(process.groups(), () -> group, group.name(), List::of, process.scheduler());
+        return new GroupSlot(process.groups(), () -> group, group.name(), List::of, process.scheduler());
+    }
 
-        var current = slot.retainMembers(List.of("n1", "n2"), T.multipliedBy(20));
-        var stale = current.thenCompose(removed -> slot.retainMembers(List.of("n1", "n3"), T.multipliedBy(20)));
+    @Test
+    void neverRemovesAVoterThatItDoesNotName() {
+        var stale = slotOfThreeVoters().retainMembers(List.of("n1"), "n2", T.multipliedBy(20));
+        simulation.engine().runFor(10 * T.toNanos());
+
+        assertThat(stale)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining("The voters have changed to n1, n2, n3.");
+    }
+
+    @Test
+    void neverAddsAVoter() {
+        GroupSlot slot = slotOfThreeVoters();
+
+        var current = slot.retainMembers(List.of("n1", "n2"), "n3", T.multipliedBy(20));
+        var stale = current.thenCompose(removed -> slot.retainMembers(List.of("n1", "n3"), "n2", T.multipliedBy(20)));
         simulation.engine().runFor(10 * T.toNanos());
 
         assertThat(current).isCompletedWithValue(new MembersView(List.of("n1", "n2"), List.of(), List.of()));
