@@ -893,7 +893,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Deploys what Maven Central requires to target/release. CONTRIBUTING.md has the command. -->
+      <!-- Deploys what Maven Central requires to target/release. docs/internals/releasing.md has the command. -->
       <id>release</id>
       <properties>
         <javadoc.phase>package</javadoc.phase>

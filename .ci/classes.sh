@@ -16,7 +16,7 @@ part_of() {
     esac
 }
 
-# Prints the lane of a file. CONTRIBUTING.md describes the tags.
+# Prints the lane of a file. docs/internals/ci.md describes the tags.
 lane_of() {
     local tag
     for tag in alone cpu parallel; do

@@ -38,9 +38,7 @@ final class Faults {
     }
 
     private static CompletionStage<String> lead(Replica<Tally> tally, String node) {
-        // sample transfer begins
         CompletionStage<MembersView> done = tally.admin().transferLeadership(node, Duration.ofSeconds(10));
-        // sample transfer ends
         return done.thenApply(MembersView::toString);
     }
 

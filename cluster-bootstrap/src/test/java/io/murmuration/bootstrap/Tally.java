@@ -51,10 +51,8 @@ record Tally(Map<String, Long> counts) {
                 .answering(Broken.class, (tally, asked) -> {
                     throw new IllegalStateException(asked.why());
                 });
-        // sample answering begins
         return builder.answering(CountOf.class, (tally, asked) -> tally.counts.getOrDefault(asked.origin(), 0L))
                 .covering(Add.class, Question.class); // fails if a type has no function
-        // sample answering ends
     }
 
     /** The format in which child JVMs print it. */

@@ -60,7 +60,6 @@ final class GroupSamplesTest {
                 .join();
     }
 
-    // sample set begins
     CompletionStage<String> make(Replica<?> replica, List<String> voters) {
         return replica.admin()
                 .members()
@@ -71,7 +70,6 @@ final class GroupSamplesTest {
                                 ? "Nothing was changed: " + failure.getMessage()
                                 : "Not known, or not now: " + failure.getMessage());
     }
-    // sample set ends
 
     @Test
     void settingTheCurrentMembersSucceedsWithoutAChange() {
@@ -87,10 +85,8 @@ final class GroupSamplesTest {
         AtomicReference<CompletionStage<String>> said = new AtomicReference<>(make(counter, List.of("n1", "n2")));
         Awaitility.await().atMost(TIMEOUT).until(() -> {
             orderAgainIfGivenUp(counter, said);
-            // sample change begins
             CompletionStage<String> waitsFor =
                     counter.status().thenApply(status -> Objects.requireNonNullElse(status.change(), "no change"));
-            // sample change ends
             return join(waitsFor)
                     .equals("To set the members to n1, n2: Waiting for a reply from n2, which must start this group.");
         });
@@ -108,14 +104,12 @@ final class GroupSamplesTest {
         }
     }
 
-    // sample explain begins
     CompletionStage<List<String>> whatIsWrong(Replica<?> replica) {
         return replica.explain()
                 .thenApply(said -> said.findings().stream() // none if all is well
                         .map(finding -> finding.kind() + ": " + finding.message())
                         .toList());
     }
-    // sample explain ends
 
     @Test
     void explainReportsWhatAMembershipChangeWaitsFor() {
@@ -153,7 +147,6 @@ final class GroupSamplesTest {
 
     @Test
     void groupsAreStartedAndStoppedOneByOne() {
-        // sample groups begins
         Murmuration node = Murmuration.get(system);
         List<Replica<Long>> branches = new ArrayList<>();
         for (String town : List.of("oslo", "rome", "york")) {
@@ -161,7 +154,6 @@ final class GroupSamplesTest {
         }
 
         CompletionStage<Void> stopped = node.stop("branch-oslo"); // the disk stays; start takes it up again
-        // sample groups ends
 
         join(stopped);
         assertThat(node.replicas()).containsAll(branches.subList(1, 3)).doesNotContain(branches.get(0));

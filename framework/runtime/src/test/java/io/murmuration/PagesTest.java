@@ -24,6 +24,9 @@ final class PagesTest {
             "docs/internals/raft-conformance.md",
             "docs/operations/troubleshooting.md",
             "docs/internals/architecture.md",
+            "docs/internals/raft.md",
+            "docs/internals/state.md",
+            "docs/internals/runtime.md",
             "docs/operations/membership.md");
 
     private static final String VALUE = "\u2026";

@@ -58,7 +58,6 @@ class ServiceSamplesTest {
     record Release(String lock) implements LockCommand, Command<Void> {}
 
     static StateMachine<Locks> locks() {
-        // sample timers begins
         return StateMachine.startingFrom(new Locks(TreePMap.empty()))
                 .rejectingOnException() // or a null in a command would stop the group
                 .on(Acquire.class, (locks, acquire, meta) -> {
@@ -74,7 +73,6 @@ class ServiceSamplesTest {
                         (locks, release, meta) ->
                                 Applied.of(locks.without(release.lock())).cancel(release.lock()))
                 .covering(LockCommand.class);
-        // sample timers ends
     }
 
     sealed interface OrderCommand {}

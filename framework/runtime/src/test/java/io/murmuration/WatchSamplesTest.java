@@ -98,7 +98,6 @@ class WatchSamplesTest {
         assertThat(seen.toString()).contains("5 more make 5", "7 more make 7");
     }
 
-    // sample states begins
     Source<Indexed<Long>, NotUsed> everyCount(Replica<Long> counter) {
         return RestartSource.onFailuresWithBackoff(
                 RestartSettings.create(Duration.ofMillis(100), Duration.ofSeconds(5), 0.2),
@@ -112,7 +111,6 @@ class WatchSamplesTest {
     Long next(Indexed<Long> count, Changed changed) {
         return machine.apply(count.value(), changed.command(), changed.meta()).state();
     }
-    // sample states ends
 
     @Test
     void derivesEveryStateByFoldingTheWatchedCommands() {
@@ -131,9 +129,7 @@ class WatchSamplesTest {
     void letsManyReadersShareOneWatch() {
         Replica<Long> counter = start("shared");
 
-        // sample shared begins
         Source<Changed, NotUsed> shared = counter.watch().runWith(BroadcastHub.of(Changed.class, 256), system);
-        // sample shared ends
 
         shared.map(Changed::command).runForeach(seen::add, system);
         Awaitility.await().atMost(TIMEOUT).until(() -> {

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The job queue of the guide. */
-// sample machine begins
 record JobQueue(List<Job> jobs) {
     record Job(long id, String payload) {}
 
@@ -47,7 +46,6 @@ record JobQueue(List<Job> jobs) {
         List<Job> rest = jobs.stream().skip(1).toList();
         return Applied.of(new JobQueue(rest), jobs.stream().findFirst());
     }
-    // sample machine ends
 
     static HttpServer serve(MurmurationNode node) {
         // sample serve begins

@@ -93,11 +93,9 @@ class ScopeTest {
     }
 
     private Optional<String> callerOf(String token) {
-        // sample keys begins
         if (!hasKeys) {
             throw new NotAppliedException.Overloaded("The signing keys have not arrived.", Duration.ofSeconds(2));
         }
-        // sample keys ends
         return Optional.ofNullable(names.get(token));
     }
 

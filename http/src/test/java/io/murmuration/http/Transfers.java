@@ -12,7 +12,6 @@ import org.pcollections.TreePMap;
 
 /** The guide's bank. Accounts whose name starts with "closed" refuse credits, and all start with 100. */
 record Transfers(TreePMap<String, Long> balances, TreePMap<String, Status> statuses) {
-    // sample commands begins
     sealed interface BankCommand {
         String account();
     }
@@ -30,7 +29,6 @@ record Transfers(TreePMap<String, Long> balances, TreePMap<String, Status> statu
     record Settle(String account, String id, long refund) implements BankCommand, Command<Void> {}
 
     record StatusOf(String account, String id) implements Query<Status> {}
-    // sample commands ends
 
     record Forget(String account, String id) implements BankCommand, Command<Void> {}
 
@@ -71,7 +69,6 @@ record Transfers(TreePMap<String, Long> balances, TreePMap<String, Status> statu
                 .routing(Balance.class, Balance::account);
     }
 
-    // sample folds begins
     Applied<Transfers, String> transfer(Transfer transfer, Meta meta) {
         if (balance(transfer.account()) < transfer.amount()) {
             return Applied.rejected(this, "Insufficient funds.");
@@ -92,7 +89,6 @@ record Transfers(TreePMap<String, Long> balances, TreePMap<String, Status> statu
         return Applied.of(plus(settle.account(), settle.refund()).with(settle.id(), end))
                 .schedule(settle.id(), Duration.ofDays(2), new Forget(settle.account(), settle.id()));
     }
-    // sample folds ends
 
     private long balance(String account) {
         return balances.getOrDefault(account, 100L);

@@ -68,7 +68,6 @@ final class WorkflowsTest {
 
     @Test
     void theKitDeliversTheRefund() {
-        // sample kit begins
         var sent = StateMachineTestKit.of(Transfers.service()).given(new Transfer("ann", "closed-bob", 30));
         Credit credit = (Credit) sent.pending().get(0);
         assertThat(sent.answer(new Balance("ann"))).isEqualTo(70);
@@ -76,6 +75,5 @@ final class WorkflowsTest {
         var settled = sent.deliverAll();
         assertThat(settled.answer(new StatusOf("ann", credit.id()))).isEqualTo(Status.REFUNDED);
         assertThat(settled.answer(new Balance("ann"))).isEqualTo(100);
-        // sample kit ends
     }
 }

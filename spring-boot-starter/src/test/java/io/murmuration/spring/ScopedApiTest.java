@@ -62,7 +62,6 @@ final class ScopedApiTest {
                     ShardSettings.ofShards(2));
         }
 
-        // sample scoped begins
         @Bean
         HttpApi api(MurmurationNode node, ShardedService contracts, @Value("${tenants.tokens}") String tokens) {
             return HttpApi.of(node.system(), contracts)
@@ -72,7 +71,6 @@ final class ScopedApiTest {
                     .recordingCallers()
                     .scoping((caller, partition) -> caller.equals(partition));
         }
-        // sample scoped ends
     }
 
     @DynamicPropertySource

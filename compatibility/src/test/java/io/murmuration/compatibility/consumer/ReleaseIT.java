@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Document;
 
-/** Builds a release from a copy of the checkout, as CONTRIBUTING.md describes, and builds the starter against it. */
+/**
+ * Builds a release from a copy of the checkout, as docs/internals/releasing.md describes, and builds the starter
+ * against it.
+ */
 @Tag("slow")
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
 final class ReleaseIT {

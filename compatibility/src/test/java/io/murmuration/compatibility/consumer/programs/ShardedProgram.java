@@ -21,7 +21,6 @@ import org.pcollections.TreePMap;
 public final class ShardedProgram {
     private ShardedProgram() {}
 
-    // sample types begins
     record Stock(TreePMap<String, Long> byItem) {} // the state of one shard
 
     record Receive(String item, long count) implements Command<Long> {
@@ -37,7 +36,6 @@ public final class ShardedProgram {
     record CountOf(String item) implements Question, Query<Long> {}
 
     record Total() implements Question, Query<Long> {}
-    // sample types ends
 
     private static StateMachine<Stock> machine() {
         return StateMachine.startingFrom(new Stock(TreePMap.empty()))
@@ -67,17 +65,13 @@ public final class ShardedProgram {
     }
 
     private static CompletionStage<Long> receive(ShardedService stock, String item) {
-        // sample ask begins
         return stock.ask(new Receive(item, 4)) // on the item's shard, exactly once
                 .thenCompose(count -> stock.query(new CountOf(item))); // linearizable
-        // sample ask ends
     }
 
     private static CompletionStage<Long> total(ShardedService stock) {
-        // sample all begins
         return stock.queryAll(new Total()) // not one snapshot
                 .thenApply(totals -> totals.perShard().stream().reduce(0L, Long::sum));
-        // sample all ends
     }
 
     public static void main(String[] ports) {

@@ -4,7 +4,7 @@ import io.murmuration.Group;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
 
-/** The sample of {@code docs/guide/getting-started.md}: one node of the counter in a process of its own. */
+/** The sample of {@code docs/plain/state.md}: one node of the counter in a process of its own. */
 final class CounterNode {
     private CounterNode() {}
 

@@ -24,9 +24,7 @@ public final class Service {
     private Service() {}
 
     public static Replica<Entities<Wallet>> start(MurmurationNode node) {
-        // sample group begins
         return node.start(Group.of("wallets", Wallet.machine()));
-        // sample group ends
     }
 
     static ShardedService startSharded(MurmurationNode node, int replicas) {
@@ -37,7 +35,6 @@ public final class Service {
     }
 
     static HttpServer serve(MurmurationNode node, GroupClient wallets) {
-        // sample api begins
         return HttpApi.of(node.system(), wallets)
                 .command(Open.class)
                 .command(TopUp.class)
@@ -48,6 +45,5 @@ public final class Service {
                 .query(Balance.class)
                 .query(Wallets.class)
                 .bind();
-        // sample api ends
     }
 }
