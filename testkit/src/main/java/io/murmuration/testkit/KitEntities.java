@@ -1,5 +1,6 @@
 package io.murmuration.testkit;
 
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -18,8 +19,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** What the test kits do differently for a machine of {@link Entities}. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
@@ -41,6 +45,52 @@ final class KitEntities {
         ((Cells) state.table())
                 .scan(new byte[0], CellKeys.end(), false, cell -> CellKeys.holdsValue(cell.key()) && values.add(cell));
         return values;
+    }
+
+    /** The keys that the fold at a log index has written, given the state that it has returned. */
+    static List<byte[]> writtenKeys(Object state, long index) {
+        RowTable table = RowTable.of(state);
+        return table == null
+                ? List.of()
+                : table.editsAt(index).stream().map(RowTable.Edit::key).toList();
+    }
+
+    /** The value of a cell in a state of entities, or null if there is none. */
+    static @Nullable Object valueAt(Object state, byte[] key) {
+        Cells.Cell cell = cellsOf(state).cell(key);
+        return cell.exists() ? cell.value() : null;
+    }
+
+    private static Cells cellsOf(Object state) {
+        return (Cells) Objects.requireNonNull(EntityState.in(state)).table();
+    }
+
+    /** Whether two states are equal, given that their tables can differ only at these keys. */
+    static boolean areEqualAt(Object one, Object other, List<byte[]> keys) {
+        return EntityState.withoutTable(one).equals(EntityState.withoutTable(other))
+                && keys.stream()
+                        .filter(key -> !CellKeys.isMetadata(key))
+                        .allMatch(key -> Objects.equals(valueAt(one, key), valueAt(other, key)));
+    }
+
+    /** Like {@link EntityState#detached} for the result of the fold at a log index, but copies only its writes. */
+    static Object detached(Object state, long index, Object detachedBefore) {
+        EntityState<?> entities = EntityState.in(state);
+        if (entities == null || RowTable.of(state) == null) {
+            return state;
+        }
+        Cells table = cellsOf(detachedBefore);
+        for (byte[] key : writtenKeys(state, index)) {
+            table = table.with(table.cell(key), valueAt(state, key), index);
+        }
+        return EntityState.rewrapped(state, entities.with(table));
+    }
+
+    /** Replaces all of a state but its table of entities, which it does not read. */
+    static Object mapOutsideTable(Object state, UnaryOperator<Object> change) {
+        EntityState<?> entities = EntityState.in(state);
+        Object changed = change.apply(EntityState.withoutTable(state));
+        return entities == null ? changed : EntityState.rewrapped(changed, entities);
     }
 
     /** One state with the entities of all shards, whose pages are those that the service returns. */

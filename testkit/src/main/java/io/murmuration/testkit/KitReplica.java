@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The production {@link Machine} and its leader's dry runs, without a log or a clock. Each entry is committed at once,
- * at the index and time that the test has chosen. Lives for one replay, and is not thread-safe.
+ * at the index and time that the test has chosen. Not thread-safe.
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class KitReplica<S> {
@@ -90,8 +90,8 @@ final class KitReplica<S> {
             @Nullable Throwable thrown) {}
 
     KitReplica(StateMachine<S> folds, ValueTable values, LogTime start) {
-        StateMachine<S> observed = folds.observed((command, meta, before, result) ->
-                folded = new Folded(command, meta, detached(result), refuses(before)));
+        StateMachine<S> observed = folds.observed(
+                (command, meta, before, result) -> folded = new Folded(command, meta, result, refuses(before)));
         // The kit lists all pending work after each command. Rows would give the same results more slowly.
         blueprint = new Blueprint<>("test", SELF, observed, values, SETTINGS).neverStored();
         sent = SentCommands.of(
@@ -141,19 +141,14 @@ final class KitReplica<S> {
         tasks = new LeaderTasks(machine, NO_DELIVERIES.withSent(sent), port);
     }
 
-    @SuppressWarnings("unchecked") // only the table of any entities changes
+    /** Any entities are in a table that reads the {@link ValueTable}, so the state must not reach the test. */
     S state() {
-        return (S) EntityState.detached(Objects.requireNonNull(machine.state()));
+        return machine.state();
     }
 
     private static boolean refuses(@Nullable Object state) {
         EntityState<?> entities = EntityState.in(Objects.requireNonNull(state));
         return entities != null && FoldRules.of(entities.table()).refusal() != null;
-    }
-
-    private static Applied<?, ?> detached(Applied<?, ?> result) {
-        Object state = EntityState.detached(Objects.requireNonNull(result.state()));
-        return new Applied<>(state, result.reply(), result.reason(), result.rejection(), result.actions());
     }
 
     ManagedState managed() {

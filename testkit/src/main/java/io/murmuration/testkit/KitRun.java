@@ -2,7 +2,6 @@ package io.murmuration.testkit;
 
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.LogTime;
-import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
@@ -14,7 +13,6 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.internal.Maintenance;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +26,7 @@ final class KitRun<S> {
     /** The most timers that may be scheduled and fired without time passing. */
     static final int ZERO_DELAY_FIRINGS_MAX = 1_000;
 
-    /** The most timers that one input may fire. Every later step replays them. */
+    /** The most timers that one input may fire. The kit keeps their folds, to repeat them. */
     static final int FIRINGS_MAX = 100_000;
 
     static final LogTime START = LogTime.START.at(StateMachineTestKit.START.toEpochMilli());
@@ -39,7 +37,7 @@ final class KitRun<S> {
     private final ValueTable values;
     private final KitReplica<S> replica;
     private final EntryCheck check;
-    private final List<KitOutcome> outcomes = new ArrayList<>();
+    private KitChain<KitOutcome> outcomes = KitChain.of(List.of());
     private LogTime time = START;
     private long next = 1;
     private @Nullable Source caller;
@@ -50,7 +48,7 @@ final class KitRun<S> {
     }
 
     /**
-     * Where a run has ended.
+     * Where a run stands after a step. Later steps do not change it.
      *
      * @param next the index of the next entry
      * @param version the active machine version
@@ -64,9 +62,9 @@ final class KitRun<S> {
             int version,
             List<PendingTimer> timers,
             List<PendingEffect> effects,
-            List<KitOutcome> outcomes) {
+            KitChain<KitOutcome> outcomes) {
         static <S> End<S> initial(S state) {
-            return new End<>(state, 1, 0, List.of(), List.of(), List.of());
+            return new End<>(state, 1, 0, List.of(), List.of(), KitChain.of(List.of()));
         }
 
         End<S> withNext(long index) {
@@ -74,15 +72,24 @@ final class KitRun<S> {
         }
     }
 
-    KitRun(StateMachine<S> machine, @Nullable Codec codec, EntryCheck check) {
+    KitRun(StateMachine<S> machine, ValueTable values, EntryCheck check) {
         this.machine = machine;
-        this.values = new ValueTable(codec);
+        this.values = values;
         this.replica = new KitReplica<>(machine, values, START);
         this.check = check;
     }
 
-    End<S> run(List<KitInput> inputs) {
-        inputs.forEach(this::take);
+    /** See {@link KitReplica#state}. */
+    S state() {
+        return replica.state();
+    }
+
+    KitChain<KitOutcome> outcomes() {
+        return outcomes;
+    }
+
+    /** The end of the inputs so far, with a state that equals the replica's. */
+    End<S> end(S state) {
         ManagedState managed = replica.managed();
         List<PendingEffect> effects = managed.effects().stream()
                 .sorted(Comparator.comparingInt(effect -> ValueTable.number(effect.value())))
@@ -92,10 +99,10 @@ final class KitRun<S> {
                 .sorted(Comparator.comparingLong(this::dueIn))
                 .map(this::pending)
                 .toList();
-        return new End<>(replica.state(), next, managed.version(), timers, effects, List.copyOf(outcomes));
+        return new End<>(state, next, managed.version(), timers, effects, outcomes);
     }
 
-    private void take(KitInput input) {
+    void take(KitInput input) {
         if (input instanceof KitInput.Submit submit) {
             submit(caller, submit.key(), submit.command());
         } else if (input instanceof KitInput.Caller named) {
@@ -195,8 +202,8 @@ final class KitRun<S> {
             }
             if (firings == FIRINGS_MAX) {
                 throw tooMany(
-                        "More than %,d timers are due in one step, and the next is \"%s\" with %s. The kit replays"
-                                + " all of them at each later step, so let less time pass.",
+                        "More than %,d timers are due in one step, and the next is \"%s\" with %s. The kit keeps"
+                                + " all of them to repeat their folds, so let less time pass.",
                         FIRINGS_MAX, timer);
             }
             fire(timer, timers.get(0).isOnClock() ? Payload.Resume.onClock() : new Payload.Tick());
@@ -269,10 +276,13 @@ final class KitRun<S> {
         KitReplica.Result result = check.around(replica.state(), () -> replica.apply(next, time, payload));
         next++;
         if (result.folded() != null) {
-            outcomes.add(
-                    KitOutcome.folded(result.folded().command(), result.folded().result()));
+            add(KitOutcome.folded(result.folded().command(), result.folded().result()));
         } else if (command != null) {
-            outcomes.add(KitOutcome.unfolded(command, Objects.requireNonNull(result.reply()), values, result.thrown()));
+            add(KitOutcome.unfolded(command, Objects.requireNonNull(result.reply()), values, result.thrown()));
         }
+    }
+
+    private void add(KitOutcome outcome) {
+        outcomes = outcomes.plus(List.of(outcome));
     }
 }

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  * @since 0.3.0
  */
 public final class ShardedTestKit<S> {
-    /** Each step replays its shard's history, so a longer chain takes too long. */
+    /** Commands that keep sending each other would never end. */
     private static final int DELIVERIES_MAX = 200;
 
     private final ShardedGroup<S> service;

@@ -20,6 +20,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -49,10 +51,14 @@ import org.jspecify.annotations.Nullable;
  *     .thenEmitted(new Expired("o1"));
  * }</pre>
  *
- * <p>At each step the kit replays all commands from the initial state twice, and once more with every hash collection
- * in the state and the command iterating in a different order. The replies, rejections, states, timers and effects must
- * be equal each time, and no state may change after a fold has returned it. Each of these values and each command must
- * survive encoding and decoding with the {@link ProductionCodec}. A failed check throws an {@link AssertionError}.
+ * <p>The kit repeats each fold twice, the second time with every hash collection in the state and the command iterating
+ * in a different order. The replies, rejections, states, timers and effects must be equal each time, and no state may
+ * change after a fold has returned it. Each of these values and each command must survive encoding and decoding with
+ * the {@link ProductionCodec}. A failed check throws an {@link AssertionError}.
+ *
+ * <p>At each of the first 16 steps, and then whenever the number of folds has doubled, the kit also repeats all earlier
+ * folds and checks all earlier states. The time of a chain of steps is therefore linear in its length. A second step
+ * from the same kit, or a step after a failed one, first replays all commands from the initial state.
  *
  * <p>In a machine of {@link io.murmuration.machine.Entities}, these checks apply to each entity, and the key of a timer
  * is the entity's key, a slash, and the fold's key for it.
@@ -61,6 +67,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>a fold that reads a date or a file that does not change during the test;
+ *   <li>after step 16, a change to an earlier state or to a static variable that only earlier folds have read, if the
+ *       test ends before the number of folds has doubled;
  *   <li>dependence on the order of a hash collection that the state's constructor copies into an immutable one, that
  *       {@code Collections.unmodifiableMap} or a similar method wraps, or that is held by a class that is not a record;
  *   <li>after {@link #withoutEncoding}, a mutation inside an object that overrides neither {@code equals} nor
@@ -79,15 +87,21 @@ public final class StateMachineTestKit<S> {
 
     private final StateMachine<S> machine;
     private final Supplier<@Nullable Codec> codec;
-    private final List<KitInput> inputs;
+    private final KitChain<KitInput> inputs;
     private final LogTime time;
     /** Null until the initial machine version is activated, which must wait for the choice of a codec. */
     private final KitRun.@Nullable End<S> end;
 
+    /**
+     * A cache: null, or a history that has checked a prefix of the inputs with this codec. A step removes it and passes
+     * it to the next kit, so that no two threads share one, and none outlives a failure.
+     */
+    private final AtomicReference<@Nullable StateMachineTestKitHistory<S>> history = new AtomicReference<>();
+
     private StateMachineTestKit(
             StateMachine<S> machine,
             Supplier<@Nullable Codec> codec,
-            List<KitInput> inputs,
+            KitChain<KitInput> inputs,
             LogTime time,
             KitRun.@Nullable End<S> end) {
         this.machine = machine;
@@ -125,7 +139,7 @@ public final class StateMachineTestKit<S> {
         return new StateMachineTestKit<>(
                 machine,
                 new DefaultCodec(machine),
-                version == 0 ? List.of() : List.of(new KitInput.Activate(version)),
+                KitChain.of(version == 0 ? List.of() : List.of(new KitInput.Activate(version))),
                 KitRun.START,
                 version == 0 ? KitRun.End.initial(machine.initial()) : null);
     }
@@ -144,8 +158,8 @@ public final class StateMachineTestKit<S> {
 
     /** Gives a kit that has taken no step another {@code Meta#group}. */
     StateMachineTestKit<S> inGroup(UUID id, SentCommands sent) {
-        List<KitInput> all = Stream.concat(Stream.of(new KitInput.InGroup(id, sent)), inputs.stream())
-                .toList();
+        KitChain<KitInput> all =
+                KitChain.<KitInput>of(List.of(new KitInput.InGroup(id, sent))).plus(inputs.after(0));
         return new StateMachineTestKit<>(machine, codec, all, time, end);
     }
 
@@ -157,7 +171,7 @@ public final class StateMachineTestKit<S> {
     /** Runs a query on another state. */
     @SuppressWarnings("unchecked") // as for whenAsked
     <R> R answerIn(S state, Query<R> query) {
-        return (R) new StateMachineTestKitHistory<>(machine, codec.get(), List.of()).answered(state, query);
+        return (R) new StateMachineTestKitHistory<>(machine, codec.get()).answered(state, query);
     }
 
     /** Applies a command from another shard. */
@@ -245,7 +259,7 @@ public final class StateMachineTestKit<S> {
         if (!ManagedState.nameOf(name).equals(name)) {
             throw new IllegalArgumentException("The name of a caller must have 1 to 256 characters of valid Unicode.");
         }
-        return new StateMachineTestKit<>(machine, codec, with(List.of(new KitInput.Caller(name))), time, end);
+        return deferring(new KitInput.Caller(name), time, end);
     }
 
     /**
@@ -254,7 +268,7 @@ public final class StateMachineTestKit<S> {
      * @since 0.5.0
      */
     public StateMachineTestKit<S> withoutCaller() {
-        return new StateMachineTestKit<>(machine, codec, with(List.of(new KitInput.Caller(null))), time, end);
+        return deferring(new KitInput.Caller(null), time, end);
     }
 
     private StateMachineTestKit<S> passed(Duration passed) {
@@ -266,8 +280,7 @@ public final class StateMachineTestKit<S> {
     }
 
     private StateMachineTestKit<S> advanced(KitInput input, LogTime then) {
-        List<KitInput> all = with(List.of(input));
-        return new StateMachineTestKit<>(machine, codec, all, then, timers().isEmpty() ? end() : checked(all));
+        return timers().isEmpty() ? deferring(input, then, end()) : followedBy(List.of(input), then);
     }
 
     /** A timer has no caller, so nothing else would tell the test that it has failed. */
@@ -298,8 +311,7 @@ public final class StateMachineTestKit<S> {
             throw new IllegalArgumentException(
                     "The log is already at index " + next + " and cannot go back to " + index + ".");
         }
-        return new StateMachineTestKit<>(
-                machine, codec, with(List.of(new KitInput.Skip(index))), time, end().withNext(index));
+        return deferring(new KitInput.Skip(index), time, end().withNext(index));
     }
 
     /**
@@ -310,9 +322,10 @@ public final class StateMachineTestKit<S> {
      * @throws AssertionError if a command is rejected, or a determinism or encoding check fails
      */
     public StateMachineTestKit<S> given(Command<?>... commands) {
-        StateMachineTestKit<S> kit = followedBy(Stream.of(commands)
+        List<KitInput> submitted = Stream.of(commands)
                 .<KitInput>map(command -> new KitInput.Submit(null, command))
-                .toList());
+                .toList();
+        StateMachineTestKit<S> kit = followedBy(submitted, time);
         for (KitOutcome outcome : kit.outcomesSince(this)) {
             if (outcome.reason() != null) {
                 throw new AssertionError(
@@ -459,33 +472,49 @@ public final class StateMachineTestKit<S> {
      */
     @SuppressWarnings("unchecked") // the builder ensures that the answer has the type that the query declares
     public <R> Asked<S, R> whenAsked(Query<R> query) {
-        Object answer = new StateMachineTestKitHistory<>(machine, codec.get(), inputs).answered(query);
+        Object answer = withHistory(taken -> taken.answered(inputs, query));
         return new Asked<>(this, query, (R) answer);
     }
 
     private <R> Then<S, R> then(String step, KitInput input) {
-        return new Then<>(this, followedBy(List.of(input)), step, false);
+        return new Then<>(this, followedBy(List.of(input), time), step, false);
     }
 
-    private StateMachineTestKit<S> followedBy(List<KitInput> more) {
-        List<KitInput> all = with(more);
-        return new StateMachineTestKit<>(machine, codec, all, time, checked(all));
+    private StateMachineTestKit<S> followedBy(List<KitInput> more, LogTime then) {
+        KitChain<KitInput> all = inputs.plus(more);
+        StateMachineTestKitHistory<S> taken = takeHistory();
+        StateMachineTestKit<S> next = new StateMachineTestKit<>(machine, codec, all, then, taken.checked(all));
+        next.history.set(taken);
+        return next;
     }
 
-    private List<KitInput> with(List<KitInput> more) {
-        return Stream.concat(inputs.stream(), more.stream()).toList();
+    /** Adds an input that folds nothing, so that it can wait for the next step. */
+    private StateMachineTestKit<S> deferring(KitInput input, LogTime then, KitRun.@Nullable End<S> after) {
+        StateMachineTestKit<S> next =
+                new StateMachineTestKit<>(machine, codec, inputs.plus(List.of(input)), then, after);
+        next.history.set(history.getAndSet(null));
+        return next;
     }
 
-    private KitRun.End<S> checked(List<KitInput> all) {
-        return new StateMachineTestKitHistory<>(machine, codec.get(), all).checked();
+    /** Lends the history to a function that adds no input of its own. */
+    private <T> T withHistory(Function<StateMachineTestKitHistory<S>, T> use) {
+        StateMachineTestKitHistory<S> taken = takeHistory();
+        T result = use.apply(taken);
+        history.set(taken);
+        return result;
+    }
+
+    private StateMachineTestKitHistory<S> takeHistory() {
+        StateMachineTestKitHistory<S> cached = history.getAndSet(null);
+        return cached == null ? new StateMachineTestKitHistory<>(machine, codec.get()) : cached;
     }
 
     private KitRun.End<S> end() {
-        return end == null ? checked(inputs) : end;
+        return end == null ? withHistory(taken -> taken.checked(inputs)) : end;
     }
 
     private List<KitOutcome> outcomesSince(StateMachineTestKit<S> before) {
-        return end().outcomes().stream().skip(before.end().outcomes().size()).toList();
+        return end().outcomes().after(before.end().outcomes().size());
     }
 
     /** Created lazily, so that {@link #encoding} can replace a codec that would refuse the state machine. */
