@@ -19,6 +19,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -32,7 +33,7 @@ final class RecipesTest {
     // sample queue begins
     record Queue(long submitted) {}
 
-    /** A job is ready while its token is 0. */
+    /** A job is ready while its token is 0, until it has had five attempts. */
     record Job(String work, long position, long token, int attempts) {}
 
     sealed interface ToQueue {
@@ -52,7 +53,8 @@ final class RecipesTest {
     static final Table<Job> JOBS = Table.of("jobs", Job.class);
 
     /** A null leaves a job out, so the index has only those that are ready. */
-    static final Index<Job, Long> READY = JOBS.index("ready", job -> job.token() == 0 ? job.position() : null);
+    static final Index<Job, Long> READY =
+            JOBS.index("ready", job -> job.token() == 0 && job.attempts() < 5 ? job.position() : null);
 
     static EntityBuilder<Queue> queues() {
         return Entities.startingFrom(new Queue(0), ToQueue.class, ToQueue::queue)
@@ -60,6 +62,9 @@ final class RecipesTest {
                 .index(READY)
                 .rejectingOnException()
                 .onRows(Submit.class, (queue, rows, submit, meta) -> {
+                    if (submit.work().length() > 10_000) {
+                        return Applied.rejected(queue, "A job has at most 10,000 characters.");
+                    }
                     String id = meta.id().toString();
                     rows.put(JOBS, id, new Job(submit.work(), queue.submitted(), 0, 0));
                     return Applied.of(new Queue(queue.submitted() + 1), id);
@@ -114,6 +119,19 @@ final class RecipesTest {
                 .when(new Claim("q", minute));
         assertThat(third.reply().orElseThrow().work()).isEqualTo("b");
         third.and().when(new Claim("q", minute)).thenReply(Optional.empty());
+    }
+
+    @Test
+    void aBadJobDoesNotStopItsQueue() {
+        Duration minute = Duration.ofMinutes(1);
+        var kit = StateMachineTestKit.of(queues().build()).given(new Submit("q", "poison"), new Submit("q", "good"));
+        kit.when(new Submit("q", "x".repeat(10_001))).thenRejected("A job has at most 10,000 characters.");
+        for (int attempt = 0; attempt < 5; attempt++) {
+            kit = kit.given(new Claim("q", minute)).passing(minute);
+        }
+
+        assertThat(kit.when(new Claim("q", minute)).reply().orElseThrow().work())
+                .isEqualTo("good");
     }
 
     // sample counts begins
@@ -191,7 +209,7 @@ final class RecipesTest {
     }
 
     // sample recurring begins
-    record Report(LocalTime time, ZoneId zone) {}
+    record Report(LocalTime time, ZoneId zone, Optional<LocalDate> next) {}
 
     sealed interface ToReport {
         String report();
@@ -204,24 +222,28 @@ final class RecipesTest {
     record Render(String report, LocalDate day) {}
 
     static StateMachine<Entities<Report>> reports() {
-        return Entities.startingFrom(new Report(LocalTime.MIDNIGHT, ZoneOffset.UTC), ToReport.class, ToReport::report)
+        return Entities.startingFrom(
+                        new Report(LocalTime.MIDNIGHT, ZoneOffset.UTC, Optional.empty()),
+                        ToReport.class,
+                        ToReport::report)
                 .emitting(Render.class)
                 .rejectingOnException()
                 .on(Daily.class, (old, daily, meta) -> {
-                    LocalDate tomorrow =
-                            LocalDate.ofInstant(meta.clock(), daily.zone()).plusDays(1);
-                    return runOn(tomorrow, daily.report(), new Report(daily.time(), daily.zone()));
+                    LocalDateTime now = LocalDateTime.ofInstant(meta.clock(), daily.zone());
+                    LocalDate first =
+                            now.toLocalDate().plusDays(now.toLocalTime().isBefore(daily.time()) ? 0 : 1);
+                    return runOn(old.next().orElse(first), daily.report(), daily.time(), daily.zone());
                 })
                 .on(
                         Run.class,
-                        (report, run, meta) -> runOn(run.day().plusDays(1), run.report(), report)
+                        (report, run, meta) -> runOn(run.day().plusDays(1), run.report(), report.time(), report.zone())
                                 .emit(run.report(), new Render(run.report(), run.day())))
                 .build();
     }
 
-    static Applied<Report, Void> runOn(LocalDate day, String name, Report report) {
-        Instant time = ZonedDateTime.of(day, report.time(), report.zone()).toInstant();
-        return Applied.of(report).scheduleAt("run", time, new Run(name, day));
+    static Applied<Report, Void> runOn(LocalDate day, String name, LocalTime time, ZoneId zone) {
+        return Applied.of(new Report(time, zone, Optional.of(day)))
+                .scheduleAt("run", ZonedDateTime.of(day, time, zone).toInstant(), new Run(name, day));
     }
     // sample recurring ends
 
@@ -240,6 +262,19 @@ final class RecipesTest {
         assertThat(kit.at(march27.plusDays(3)).effects())
                 .extracting(effect -> ((Render) effect.value()).day().getDayOfMonth())
                 .containsExactly(28, 29, 30);
+    }
+
+    @Test
+    void sendingDailyAgainNeitherSkipsNorRepeatsARun() {
+        Daily daily = new Daily("sales", LocalTime.of(23, 0), ZoneOffset.UTC);
+        var kit = StateMachineTestKit.of(reports());
+        for (int day = 0; day < 3; day++) {
+            kit = kit.passing(Duration.ofHours(12)).given(daily).passing(Duration.ofHours(12));
+        }
+
+        assertThat(kit.effects())
+                .extracting(effect -> ((Render) effect.value()).day().getDayOfMonth())
+                .containsExactly(1, 2, 3);
     }
 
     // sample retention begins
