@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -148,6 +149,9 @@ public final class SendCommand extends StoreCommand {
                 .put("keys", !noKeys);
         try (SendRun run = new SendRun(written)) {
             boolean continues = run.hasBegun();
+            if (continues) {
+                requireSameService(run, described.path("keyRoom"));
+            }
             long foreign = continues
                     ? compare(
                             lines,
@@ -190,6 +194,17 @@ public final class SendCommand extends StoreCommand {
                 return ExitCodes.FINE;
             }
             return report(run, sender.total(), sender.sendAll(), foreign, shown);
+        }
+    }
+
+    /** Otherwise a run that was rehearsed elsewhere would skip its lines, and report them as applied. */
+    private static void requireSameService(SendRun run, JsonNode rooms) throws IOException {
+        List<String> then = run.header().path("keyRoom").findValuesAsText("group");
+        List<String> now = rooms.findValuesAsText("group");
+        if (!then.isEmpty() && !now.isEmpty() && Collections.disjoint(then, now)) {
+            throw CommandException.unusable(run.results + " has the results of another installation, or of this one"
+                    + " before a restore, so nothing was sent. Check which entities still need the command, and send"
+                    + " those with another --results file.");
         }
     }
 

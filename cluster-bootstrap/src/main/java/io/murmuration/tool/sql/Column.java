@@ -120,7 +120,8 @@ final class Column {
             text = (long) scale + wholeDigits <= DIGITS_MAX ? number.toPlainString() : null;
         }
         if (text == null) {
-            if (as != Scalar.VARCHAR) {
+            if (as != Scalar.VARCHAR || constants != null) {
+                constants = null;
                 misfit("text");
             }
             out.writeString(value.isValueNode() ? value.asText() : value.toString());

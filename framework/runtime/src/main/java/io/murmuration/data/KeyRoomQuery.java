@@ -30,6 +30,8 @@ public record KeyRoomQuery() implements OperatorQuery {
                 .objectNode()
                 .put("bytes", Math.max(0, limit - limit / 10 - keys.keyBytes()))
                 .put("limitBytes", limit)
+                .put("group", state.blueprint().id().toString())
+                .put("level", state.rules().level())
                 .put("oldestMillis", oldest == null ? 0 : state.time().elapsedMillis() - oldest.elapsedMillis())
                 .put("millis", keys.retention().millis()));
     }

@@ -197,6 +197,16 @@ final class ManagedExplainerTest {
     }
 
     @Test
+    void advisesToWaitForACommandToAnotherShard() {
+        failing = new ManagedView.Failing("a", "Envelope<Credit>", new UUID(1, 2), 7, "paused", false);
+        stuckMillis = HOUR;
+
+        assertThat(only(Kind.EFFECT_FAILING))
+                .contains("is delivered by itself", "would lose the command")
+                .doesNotContain("Repair");
+    }
+
+    @Test
     void reportsOverdueTimersOnlyByTheLeadersClock() {
         overdueMillis = LONG;
         assertThat(only(Kind.TIMERS_OVERDUE)).contains("overdue by 5.0 s (2 pending)");
