@@ -246,7 +246,7 @@ final class EntityMutants {
                                 "sharding/page/PageRead.java",
                                 "++counted == shards.length",
                                 "++counted + 1 >= shards.length")
-                        .withShardedEntities("LOSS")
+                        .withFaults(SimulatorTrial.SHARDS + SimulatorTrial.TABLES + "LOSS")
                         .caughtBy("TRUE_READ"),
                 Mutant.of("pages merged in UTF-16 order", SOURCE, "a page is out of order")
                         .patch(MERGE, "new TreeMap<>(KeyRange::compare)", "new TreeMap<>()")

@@ -27,6 +27,7 @@ final class ManagedMutants {
                 Mutant.of("any clock is plausible", "timers", "a wrong clock fires a year's timers")
                         .patch("core/apply/leader/ClockSchedule.java", "isTooLate(tables, clock) ? 0", "false ? 0")
                         .withJobs("CLOCK_JUMP")
+                        .from(17)
                         .caughtBy("TIMER_ONCE"),
                 Mutant.of("a fired timer stays", "timers", "a timer fires twice")
                         .patch("core/apply/EntryApplier.java", "state.managed().timers.cancel(next.timer().key());", "")

@@ -19,6 +19,9 @@ final class RestartMutants {
                 Mutant.of("scan note of any snapshot", SOURCE, UNREPORTED)
                         .patch(CLEAN, "from.checksum() + ", "")
                         .caughtByUnitTest(TEST + "aRestartScansOnlyIfTheReleaseOrTheSnapshotHasChanged"),
+                Mutant.of("scan note outlasts a lost state", SOURCE, UNREPORTED)
+                        .patch(CLEAN, "if (start == null) {", "if (false) {")
+                        .caughtByUnitTest(TEST + "aSnapshotThatReplacesALostOneAtItsIndexIsScannedAfterARestart"),
                 Mutant.of("scan note outlasts a foreign replay", SOURCE, UNREPORTED)
                         .patch(CLEAN, " && lastForeign() <= noted", "")
                         .withFaults(SimulatorTrial.TABLES + "CRASH", "UPGRADE")

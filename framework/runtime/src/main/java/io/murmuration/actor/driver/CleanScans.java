@@ -77,6 +77,10 @@ public final class CleanScans {
         this.base = start;
         this.note = notes.read();
         this.inherited = start == null ? "" : note;
+        if (start == null) {
+            // Another member's snapshot may have the index of the noted one, and all of entities have one checksum.
+            write("");
+        }
     }
 
     /** Whether it cannot tell yet if the note is this release's. */

@@ -319,6 +319,16 @@ final class UnreadableEntitiesTest {
     }
 
     @Test
+    void aSnapshotThatReplacesALostOneAtItsIndexIsScannedAfterARestart() {
+        Image<?> image = image(100, key -> false);
+        decodedByAStart(STRICT, image, List.of());
+
+        follower(STRICT, null).stop();
+
+        assertThat(decodedByAStart(STRICT, image, List.of())).isEqualTo(200);
+    }
+
+    @Test
     void aFindingIsReportedAfterEachRestart() {
         for (int number : new int[] {-1, ONLY_TIMER_UNREADABLE}) {
             Image<?> image = image(100, "k7"::equals, number);
