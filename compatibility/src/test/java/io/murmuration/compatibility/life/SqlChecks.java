@@ -19,7 +19,8 @@ final class SqlChecks {
         life.archiving.awaitRestorable(Instant.now());
         // After an import or the restore of an older backup, the newest timeline does not continue the others.
         List<Path> timelines = ArchivePaths.timelines(life.archiving.directory);
-        String timeline = " --timeline " + timelines.get(timelines.size() - 1).getFileName();
+        String timeline = " --timeline "
+                + timelines.get(timelines.size() - 1).getFileName().toString().replace("timeline-", "");
         Path backup = life.cluster.newPath("cut");
         ToolRun.of("restore " + life.archiving.directory + timeline + " --until latest --out " + backup)
                 .succeeds();
