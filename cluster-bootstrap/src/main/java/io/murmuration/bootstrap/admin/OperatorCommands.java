@@ -146,9 +146,9 @@ final class OperatorCommands {
         return ReplicaSurvey.all(rooms).thenApply(all -> {
             if (all.stream()
                     .anyMatch(room -> room.path("level").asInt(FeatureLevel.LATEST) < FeatureLevel.LOGGED_RESULTS)) {
-                throw ApiException.declined(
-                        store.group()
-                                + " cannot record the operator as a caller below feature level 7, so nothing is sent. Finish its upgrade, or send the commands through your application.");
+                throw ApiException.declined(store.group() + " cannot record the operator as a caller"
+                        + " below feature level 7, so nothing is sent. Finish its upgrade, or send the commands"
+                        + " through your application.");
             }
             ObjectNode json =
                     Documents.object().put("entities", machine.options().entities());
