@@ -36,6 +36,7 @@ public record Seat(Status status, String customer) {
                 .on(Buy.class, Seat::buy)
                 .on(Expire.class, (seat, expire, meta) -> Applied.of(FREE).delete())
                 .answering(Find.class, Find::seat, (seat, find) -> seat)
+                .rejectingOnException()
                 .build(Find.class);
     }
 
