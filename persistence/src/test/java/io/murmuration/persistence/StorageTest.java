@@ -164,8 +164,9 @@ final class StorageTest {
         Path missing = parent.resolve("mount");
 
         assertThatThrownBy(() -> open(missing.resolve("n1"), "n1"))
-                .hasMessageContaining("cannot be created because " + missing)
-                .hasMessageContaining("Create or mount it");
+                .hasMessageContaining("cannot be created because " + missing + " does not exist")
+                .hasMessageContainingAll("mount", "mkdir -p", "--data-dir");
+        assertThat(missing).doesNotExist();
     }
 
     @Test

@@ -195,9 +195,15 @@ public final class Storage implements AutoCloseable {
             throw new StorageException("The data directory " + folder
                     + " is a file, not a directory. Move it away, or set murmuration.data-dir to another path.");
         }
+        if (parent != null && !disk.exists(parent)) {
+            // Creating it could hide a volume that is not mounted, and start the node without its data.
+            throw new StorageException("The data directory " + folder + " cannot be created because " + parent
+                    + " does not exist. If it belongs on a volume, mount that. Otherwise create it with mkdir -p, or"
+                    + " correct --data-dir (murmuration.data-dir).");
+        }
         if (parent == null || !disk.isFolder(parent)) {
             throw new StorageException("The data directory " + folder + " cannot be created because " + parent
-                    + " is not a directory. Create or mount it, or set murmuration.data-dir to another path.");
+                    + " is not a directory. Move it away, or set murmuration.data-dir to another path.");
         }
         disk.createFolder(folder);
         disk.forceFolder(parent);
