@@ -8,6 +8,7 @@ import io.murmuration.GroupSettings;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.actor.metrics.NodeMetrics;
+import io.murmuration.actor.node.SettingsCheck;
 import io.murmuration.bootstrap.admin.ClusterViews;
 import io.murmuration.bootstrap.management.ManagementServer;
 import io.murmuration.bootstrap.tls.TlsSettings;
@@ -123,6 +124,7 @@ public final class MurmurationNode implements AutoCloseable {
         try {
             ClassPathCheck.requireUsable();
             GroupSettings settings = GroupSettings.from(config);
+            SettingsCheck.requireValid(config);
             management = config.getBoolean("murmuration.bootstrap.management");
             config.getBoolean(ReadyCheck.STRICT); // An invalid value would only fail each check.
             clientTimeout = ClientReaper.timeout(config);

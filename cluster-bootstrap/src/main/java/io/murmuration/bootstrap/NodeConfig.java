@@ -182,6 +182,8 @@ public final class NodeConfig {
                         "murmuration",
                         "murmuration.links",
                         "murmuration.batching",
+                        "murmuration.waiters",
+                        "murmuration.elastic",
                         "murmuration.entities",
                         "murmuration.metrics",
                         "murmuration.admin",

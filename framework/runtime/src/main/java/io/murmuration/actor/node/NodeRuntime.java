@@ -105,6 +105,7 @@ public final class NodeRuntime {
         PekkoVersion.requireSupported();
         PekkoInternals.requireEssentials();
         PlaintextCheck.requireTlsIfConfigured(system.settings().config());
+        SettingsCheck.requireValid(system);
         this.system = system;
         this.held = heldBy(system.settings().config());
         this.metrics = NodeMetrics.of(system);
@@ -185,6 +186,7 @@ public final class NodeRuntime {
         if (Blueprint.hasTable(group.machine().options())) {
             NodeTables.of(system).requireUsable(group.name(), settings);
         }
+        SettingsCheck.requirePlugins(system, settings);
     }
 
     /** Without initial members, this node's name serves as a placeholder. */
