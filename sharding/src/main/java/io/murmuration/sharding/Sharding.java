@@ -14,6 +14,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.cluster.Cluster;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts and stops sharded services on this node, with one instance per ActorSystem. Thread-safe.
@@ -25,6 +27,8 @@ import org.apache.pekko.cluster.Cluster;
  * @since 0.2.0
  */
 public final class Sharding implements Extension {
+    private static final Logger LOG = LoggerFactory.getLogger(Sharding.class);
+
     private final ActorSystem<?> system;
     private final ConcurrentMap<String, RoutedService> services = new ConcurrentSkipListMap<>();
     private final ShardMetrics metrics;
@@ -79,6 +83,8 @@ public final class Sharding implements Extension {
         }
         RoutedService service = RoutedService.start(system, definition, host);
         services.put(definition.name(), service);
+        String node = system.settings().config().getString("murmuration.node");
+        var unused = service.ready().thenRun(() -> LOG.info("[{}/{}] service is ready", definition.name(), node));
         return service;
     }
 

@@ -354,7 +354,12 @@ public final class Bootstrap {
 
     /** {@return whether the obstacle is only that the application, which places the group, has yet to add this node} */
     public boolean awaitsAddition() {
-        return suggested != null && group == null && notAdded;
+        return suggested != null && isNotAdded();
+    }
+
+    /** {@return whether the obstacle is only that the group exists without a member of this node's name} */
+    public boolean isNotAdded() {
+        return group == null && notAdded;
     }
 
     /**

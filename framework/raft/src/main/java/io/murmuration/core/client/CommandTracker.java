@@ -232,8 +232,11 @@ final class CommandTracker {
             return;
         }
         if (session != opened.session()) {
-            out.add(new Effect.Report("opened session " + opened.session()
-                    + (session == 0 ? "" : " (session " + session + " had expired)")));
+            String sentence = "opened session " + opened.session();
+            out.add(
+                    session == 0
+                            ? new Effect.Report(sentence, Effect.Report.Severity.ROUTINE)
+                            : new Effect.Report(sentence + " (session " + session + " had expired)"));
         }
         session = opened.session();
         usedAt = now;

@@ -159,9 +159,16 @@ public sealed interface Effect {
      *
      * @param sentence what happened
      */
-    record Report(String sentence, boolean warning) implements Effect {
+    record Report(String sentence, Severity severity) implements Effect {
+        /** How much the event matters to an operator. */
+        public enum Severity {
+            ROUTINE,
+            NOTABLE,
+            WARNING
+        }
+
         public Report(String sentence) {
-            this(sentence, false);
+            this(sentence, Severity.NOTABLE);
         }
 
         @Override

@@ -221,7 +221,7 @@ public final class RouteFinder {
                 out.add(new Effect.Report(
                         "relays requests (the leader does not answer directly; check the network"
                                 + " between the two nodes) leader=" + found.last() + " through=" + found.relays(),
-                        true));
+                        Effect.Report.Severity.WARNING));
                 out.addAll(client.relayTo(found.last(), now));
             }
             route = found;

@@ -46,7 +46,15 @@ final class BootstrapReporter {
     /** Logs each obstacle once. The gateway gets the current one, and passes it on to callers. */
     void reportObstacle(boolean joined) {
         String why = Remedy.namedOrNull(core.obstacle().orElse(null), group);
-        host.logOnce(why, core.needsOperator() && !core.awaitsAddition());
+        // An application that supplies contacts, as a service does for its placement group, adds the members itself.
+        boolean expected = core.awaitsAddition() || (core.isNotAdded() && host.contacts() != null);
+        boolean warning = core.needsOperator() && !expected;
+        if (warning || !(expected || core.isPlaced())) {
+            host.logOnce(why, warning);
+        } else if (why != null && !joined && !why.equals(obstacle)) {
+            // Each shard waits for its other members. The service reports it if that takes long.
+            host.log().debug("[{}/{}] {}", group, core.self().node(), why);
+        }
         if (joined || why == null || (why.equals(obstacle) && core.elsewhere().equals(elsewhere))) {
             return;
         }

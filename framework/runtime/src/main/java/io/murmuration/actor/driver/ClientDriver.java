@@ -16,6 +16,7 @@ import io.murmuration.spi.Ancestry;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /**
  * Passes a gateway's messages to its {@link Client} and sends the client's requests to the leader. The effects that
@@ -273,10 +274,11 @@ public final class ClientDriver implements Effect.Port {
 
     @Override
     public void report(Effect.Report report) {
-        if (report.warning()) {
-            host.log().warn("[{}/{}] {}", group, node, report.sentence());
-        } else {
-            host.log().info("[{}/{}] {}", group, node, report.sentence());
-        }
+        Level level = switch (report.severity()) {
+            case ROUTINE -> Level.DEBUG;
+            case NOTABLE -> Level.INFO;
+            case WARNING -> Level.WARN;
+        };
+        host.log().atLevel(level).log("[{}/{}] {}", group, node, report.sentence());
     }
 }

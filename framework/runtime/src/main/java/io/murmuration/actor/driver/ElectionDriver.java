@@ -54,6 +54,7 @@ public final class ElectionDriver implements Effect.Port {
     private final WakeTimer timer;
     private final LostTime lost;
     private final long timeout;
+    private final StartPhase startPhase;
     /** When each node last sent a message, for the status only. At most {@link #SENDERS_MAX}. */
     private final Map<String, Long> heardAt = new HashMap<>();
 
@@ -83,6 +84,7 @@ public final class ElectionDriver implements Effect.Port {
         this.host = host;
         this.replies = new ReplySender(replica, host);
         this.detector = detector;
+        this.startPhase = new StartPhase(host.isPlaced() ? StartPhase.SETTLING_TIME : Duration.ZERO);
         this.timer = new WakeTimer(host, timeout);
         core.orderSuccessorsBy(replica.group());
     }
@@ -132,6 +134,7 @@ public final class ElectionDriver implements Effect.Port {
                 || message instanceof ElectionMessage.Wake
                 || message instanceof ElectionMessage.Silent;
         long now = host.nanos();
+        startPhase.advance(now);
         if (message instanceof ElectionMessage.Wake) {
             lost.record(timer.dueAt(), now);
         }
@@ -274,10 +277,14 @@ public final class ElectionDriver implements Effect.Port {
     public void leaderIs(long term, @Nullable String leader) {
         host.toGateway(new GatewayMessage.LeaderIs(term, leader));
         host.toGroup(new GroupMessage.LeaderKnown(leader != null));
+        if (leader != null) {
+            startPhase.running(host.nanos());
+        }
         Logger log = host.log();
-        if (log.isInfoEnabled()) {
+        if (log.isEnabledForLevel(startPhase.level())) {
             String role = core.view(host.nanos()).role().word();
-            log.info("[{} {} {}] leader changed leader={}", replica.label(), term, role, leader);
+            log.atLevel(startPhase.level())
+                    .log("[{} {} {}] leader changed leader={}", replica.label(), term, role, leader);
         }
     }
 
@@ -298,7 +305,12 @@ public final class ElectionDriver implements Effect.Port {
 
     @Override
     public void became(Role role, long term, String why) {
-        host.log().info("[{} {} {}] role changed ({})", replica.label(), term, role.word(), why);
+        if (role == Role.PRE_CANDIDATE) { // A leadership transfer skips the pre-vote.
+            startPhase.leaderLost();
+        }
+        host.log()
+                .atLevel(startPhase.level())
+                .log("[{} {} {}] role changed ({})", replica.label(), term, role.word(), why);
     }
 
     @Override

@@ -388,7 +388,7 @@ public final class GroupDriver implements Bootstrap.Port {
                     initial,
                     journal.entries(),
                     metadata);
-            host.log().info("[{}/{}] joined group id={} members={}", settings.group(), self, id, initial.voters());
+            host.log().debug("[{}/{}] joined group id={} members={}", settings.group(), self, id, initial.voters());
         }
         replica = new ReplicaId(settings.group(), id, self);
         host.joined(replica, firstTime);

@@ -15,6 +15,7 @@ import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.text.Remedy;
+import org.slf4j.event.Level;
 
 /** Turns the effects of a {@link ReplicatedLog} into messages. Not thread-safe. */
 final class LogRouter implements Port {
@@ -22,6 +23,7 @@ final class LogRouter implements Port {
     private final ReplicatedLog core;
     private final ReplicaHost host;
     private final ReplySender replies;
+    private final StartPhase startPhase;
     private Members announced = Members.NONE;
     private int announcedLevel = FeatureLevel.BASE;
     private int machineVersion;
@@ -31,6 +33,8 @@ final class LogRouter implements Port {
         this.core = core;
         this.host = host;
         this.replies = replies;
+        this.startPhase = new StartPhase(StartPhase.SETTLING_TIME);
+        startPhase.running(host.nanos());
     }
 
     @Override
@@ -88,8 +92,12 @@ final class LogRouter implements Port {
 
     @Override
     public void membersChanged(Effect.MembersChanged effect) {
+        startPhase.advance(host.nanos());
+        // If the members stay the same, the entry activates a feature level or a machine version.
+        boolean routine = host.isPlaced() || effect.members().bare().equals(announced);
         host.log()
-                .info(
+                .atLevel(routine ? startPhase.level() : Level.INFO)
+                .log(
                         "{} members changed index={} members={}",
                         name(),
                         effect.index(),

@@ -137,7 +137,11 @@ public final class LookupDriver {
     private void reportObstacle() {
         String why = directed == null ? lookup.obstacle() : directed.obstacle();
         if (why != null && !why.equals(obstacle)) {
-            host.logOnce(why, false);
+            if (directed == null) {
+                host.logOnce(why, false);
+            } else { // A service has such a client for each shard, and they all search while it starts.
+                host.log().debug("[{}/{}] {}", group, node, why);
+            }
             host.toGateway(new GatewayMessage.ReplicaDown(ReplicaRole.CLIENT, why));
         }
         obstacle = why;
@@ -154,7 +158,12 @@ public final class LookupDriver {
         if (known != null) {
             host.found(known.nodes());
             host.log()
-                    .info("[{}/{}] client found its group id={} members={}", group, node, known.group(), known.nodes());
+                    .debug(
+                            "[{}/{}] client found its group id={} members={}",
+                            group,
+                            node,
+                            known.group(),
+                            known.nodes());
             host.toGateway(new GatewayMessage.AskThese(known.nodes()));
             host.toGateway(new GatewayMessage.GroupIs(known.group()));
         }

@@ -13,6 +13,11 @@ public interface ReplicaHost extends DriverHost {
     /** The wall clock. */
     long millis();
 
+    /** See {@link StartMode#placed}. */
+    default boolean isPlaced() {
+        return false;
+    }
+
     void toElection(ElectionMessage message);
 
     void toLog(LogMessage message);

@@ -758,6 +758,11 @@ public final class ReplicaLifecycle {
         return featureLevel;
     }
 
+    /** See {@link StartMode#placed}. */
+    public boolean isPlaced() {
+        return mode.placed();
+    }
+
     /** See {@link GroupDriver.Host#suggested}. */
     public @Nullable Collection<String> suggested() {
         return mode.placed() ? Objects.requireNonNull(mode.contacts()).get() : null;

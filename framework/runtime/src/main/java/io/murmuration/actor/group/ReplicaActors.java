@@ -139,7 +139,8 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                 Recovered.NOTHING,
                 NodeMemoryBudget.of(actor.getSystem()),
                 context.routes(),
-                context.recorder());
+                context.recorder(),
+                lifecycle.isPlaced());
         context.recorder().replicaStarts(id.id());
         Members founded = Objects.requireNonNull(lifecycle.driver()).journal().founded();
         SnapshotCoder coder =

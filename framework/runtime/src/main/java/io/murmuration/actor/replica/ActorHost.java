@@ -32,6 +32,7 @@ final class ActorHost implements ReplicaHost {
     private final OutboundRoutes routes;
     private final ReplicaRefs refs;
     private final GroupRecorder recorder;
+    private final boolean placed;
     private final Supplier<Logger> log;
     private final LongSupplier clock;
     private final Consumer<Duration> timer;
@@ -47,6 +48,7 @@ final class ActorHost implements ReplicaHost {
         this.routes = context.routes();
         this.refs = refs;
         this.recorder = context.recorder();
+        this.placed = context.placed();
         this.log = log;
         this.clock = clock;
         this.timer = timer;
@@ -60,6 +62,11 @@ final class ActorHost implements ReplicaHost {
     @Override
     public long millis() {
         return System.currentTimeMillis();
+    }
+
+    @Override
+    public boolean isPlaced() {
+        return placed;
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.UUID;
  *
  * @param recovered what the Store read from the journal
  * @param memory the budget that all groups of this node share
+ * @param placed whether the application chooses the group's members
  */
 public record ReplicaContext(
         String group,
@@ -23,7 +24,8 @@ public record ReplicaContext(
         Recovered recovered,
         EvictionShares memory,
         OutboundRoutes routes,
-        GroupRecorder recorder) {
+        GroupRecorder recorder,
+        boolean placed) {
     /** For a replica without metrics. */
     public ReplicaContext(
             String group,
@@ -33,7 +35,7 @@ public record ReplicaContext(
             Recovered recovered,
             EvictionShares memory,
             OutboundRoutes routes) {
-        this(group, id, self, settings, recovered, memory, routes, GroupRecorder.disabled());
+        this(group, id, self, settings, recovered, memory, routes, GroupRecorder.disabled(), false);
     }
 
     public ReplicaId replica() {
@@ -42,6 +44,6 @@ public record ReplicaContext(
 
     /** Returns a copy with other journal content. */
     public ReplicaContext with(Recovered other) {
-        return new ReplicaContext(group, id, self, settings, other, memory, routes, recorder);
+        return new ReplicaContext(group, id, self, settings, other, memory, routes, recorder, placed);
     }
 }
