@@ -53,6 +53,14 @@ public final class ClassArchive {
             "-XX:-AOTStubCaching");
 
     /**
+     * From JDK 24, the JVM warns without these: RocksDB has a native library, and Pekko uses {@code sun.misc.Unsafe}.
+     * The training run needs them too, because an AOT cache is valid only with the same native access.
+     */
+    private static final List<String> ACCESS_OPTIONS = Runtime.version().feature() < 24
+            ? List.of()
+            : List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+
+    /**
      * Files that replace the application's, which may name its data and its log files. Each is named after the system
      * property that selects it.
      */
@@ -103,7 +111,8 @@ public final class ClassArchive {
             train(work, aot ? AOT_RECORDING : List.of("-XX:ArchiveClassesAtExit=archive"));
             String quoted = '"' + archive.toString().replace("\\", "\\\\").replace("\"", "\\\"") + '"';
             String use = (aot ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + quoted;
-            Files.writeString(work.resolve("options"), use + "\n" + COMPILER_OPTIONS);
+            Files.writeString(
+                    work.resolve("options"), use + "\n" + COMPILER_OPTIONS + String.join("\n", ACCESS_OPTIONS));
             // A JVM crashes on an archive that a power failure has truncated. The file is read-only.
             try (FileChannel written = FileChannel.open(work.resolve("archive"))) {
                 written.force(true);
@@ -138,6 +147,7 @@ public final class ClassArchive {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(recording);
+        command.addAll(ACCESS_OPTIONS);
         command.add("-Xmx512m");
         for (Map.Entry<String, String> each : CONFIGURATIONS.entrySet()) {
             Path file = Files.writeString(work.resolve(each.getKey()), each.getValue());
