@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * {@code pekko.logging-filter}.
  */
 final class StartLogFilter extends Slf4jLoggingFilter {
-    /** For this long it is normal that the node is not ready, and that a peer or a group does not listen yet. */
+    /** For this long it is normal that the node is not ready, and that a peer does not listen yet. */
     private static final Duration START_TIME = Duration.ofSeconds(30);
 
     /** They list routes and health checks. Their lines about the port and about failed checks have markers. */
@@ -41,7 +41,7 @@ final class StartLogFilter extends Slf4jLoggingFilter {
 
     @Override
     public boolean isInfoEnabled(Class<?> logClass, String source, @Nullable LogMarker marker) {
-        return isStarting() && (isNamed(marker, "pekkoReadinessCheckFailed") || isNamed(marker, "pekkoDeadLetter"))
+        return isStarting() && isNamed(marker, "pekkoReadinessCheckFailed")
                 ? isDebugEnabled(logClass, source)
                 : super.isInfoEnabled(logClass, source, marker);
     }

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Counts the lines that the tutorial's service prints with all loggers at INFO, including those of the JVM. */
-@Tag("extended")
+@Tag("slow")
+@Tag("alone")
 final class QuietStartIT {
     private static final int LINES_MAX = 10;
     private static final Pattern BUSY_MACHINE = Pattern.compile("starved of CPU|heartbeat (was delayed|interval)");
@@ -76,9 +77,7 @@ final class QuietStartIT {
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",
                 "-Dtest.log.level=INFO"));
-        if (Runtime.version().feature() >= 24) {
-            command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
-        }
+        command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-Dsun.misc.unsafe.memory.access=allow"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
         command.addAll(List.of("--node", "n" + n, "--data-dir", "n" + n));
         command.add("-Dmurmuration.members="
