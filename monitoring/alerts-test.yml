@@ -532,8 +532,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: murmuration, kind: no_redundancy, severity: warning}
             exp_annotations:
-              summary: "A service of murmuration has shards with only one replica."
-              description: "Start it on more nodes, and run murmuration shards --wait."
+              summary: "A service of murmuration still depends on the disk of its first node."
+              description: "Run murmuration explain. Start it on three nodes, with bootstrap-mode = never."
       - {alertname: MurmurationNoRedundancy, eval_time: 8m, exp_alerts: []}
 
   - name: A clock is wrong

@@ -404,8 +404,8 @@ groups:
         expr: max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="no_redundancy"}[2m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "A service of {{ $labels.job }} has shards with only one replica."
-          description: "Start it on more nodes, and run murmuration shards --wait."
+          summary: "A service of {{ $labels.job }} still depends on the disk of its first node."
+          description: "Run murmuration explain. Start it on three nodes, with bootstrap-mode = never."
 
       - alert: MurmurationEffectsNotRepeated
         expr: max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="effects_not_repeated"}[2m])) > 0

@@ -264,8 +264,8 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          */
         TIMERS_TOO_LATE,
         /**
-         * A service that has started on one node still has shards with a single replica. Its placement group reports
-         * this.
+         * A service that has started on one node still depends on that node's disk: it has shards with a single
+         * replica, or that node could create it again after losing the disk. Its placement group reports this.
          *
          * @since 0.6.0
          */

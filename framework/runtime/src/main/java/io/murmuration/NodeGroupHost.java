@@ -51,12 +51,18 @@ final class NodeGroupHost implements GroupHost {
 
     <S> Replica<S> start(Group<S> group, boolean create, @Nullable Supplier<Collection<String>> contacts) {
         group.requireHandlers();
-        return node.start(group, create, contacts, replicas);
+        return node.start(group, create, false, contacts, replicas);
     }
 
     @Override
     public <S> Replica<S> start(Group<S> group, Supplier<Collection<String>> contacts) {
         return start(group, false, Objects.requireNonNull(contacts, "contacts"));
+    }
+
+    @Override
+    public <S> Replica<S> startGrowing(Group<S> group, Supplier<Collection<String>> contacts) {
+        group.requireHandlers();
+        return node.start(group, false, true, Objects.requireNonNull(contacts, "contacts"), replicas);
     }
 
     @Override

@@ -71,7 +71,7 @@ public interface GroupMessage {
     /** Election has found or lost a leader. */
     record LeaderKnown(boolean known) implements GroupMessage {}
 
-    /** A replica has sent a message with another group id. */
+    /** A node has sent a message with a group id that this replica does not have. */
     record OtherGroup(String node) implements GroupMessage {}
 
     /** An operator no longer wants to be told that a node belongs to another group. */

@@ -33,13 +33,20 @@ public enum RenamedKey {
         if (!config.hasPathOrNull(current) || config.getString(current).equals(UNSET)) {
             return deprecated;
         }
-        boolean isDefault =
-                "reference.conf".equals(config.getValue(deprecated).origin().resource());
-        if (!isDefault && !getter.apply(config, current).equals(getter.apply(config, deprecated))) {
+        if (!isDefault(config) && !getter.apply(config, current).equals(getter.apply(config, deprecated))) {
             throw new IllegalArgumentException(describe(config, current) + ", but its deprecated name "
                     + describe(config, deprecated) + ". Set only " + current + ".");
         }
         return current;
+    }
+
+    /** Returns whether the application sets either key, even if to the default value. */
+    public boolean isSet(Config config) {
+        return in(config, Config::getString).equals(current) || !isDefault(config);
+    }
+
+    private boolean isDefault(Config config) {
+        return "reference.conf".equals(config.getValue(deprecated).origin().resource());
     }
 
     /** Returns a layer that overrides the setting, whichever key the layers below it use. */

@@ -31,6 +31,17 @@ public interface GroupHost {
     <S> Replica<S> start(Group<S> group, Supplier<Collection<String>> contacts);
 
     /**
+     * Like {@link #start}, for a group that may begin on this node alone and gain members by itself. If this node is
+     * the only initial member and {@code murmuration.bootstrap-mode} is not set, it first listens for a few seconds,
+     * and asks the nodes that contact it whether they have the group.
+     *
+     * @since 0.6.0
+     */
+    default <S> Replica<S> startGrowing(Group<S> group, Supplier<Collection<String>> contacts) {
+        return start(group, contacts);
+    }
+
+    /**
      * Creates a group like {@link Murmuration#create(Group)}, with its own initial members instead of
      * {@code murmuration.members}. Call it with the same list on each of them, and {@link #join} after a restart.
      *

@@ -61,8 +61,9 @@ final class Replicas {
     }
 
     /** Starts a replica that follows {@code murmuration.members} and {@code murmuration.bootstrap-mode}. */
-    CompletionStage<Void> start(int shard) {
-        return watching(shard, slots.apply(shard).start());
+    CompletionStage<Void> start(int shard, boolean grows) {
+        GroupSlot slot = slots.apply(shard);
+        return watching(shard, grows ? slot.startGrowing() : slot.start());
     }
 
     CompletionStage<Boolean> stopIfEmpty(int shard) {

@@ -278,7 +278,8 @@ public final class ServiceNode {
         List<String> members = settings.rules().initialMembers();
         // The members of a client default to its own name.
         boolean initialMember = members.contains(settings.node()) && (host || members.size() > 1);
-        CompletionStage<Void> started = initialMember ? replicas.start(PlacementMap.PLACEMENT) : done();
+        CompletionStage<Void> started =
+                initialMember ? replicas.start(PlacementMap.PLACEMENT, startsOnOneNode) : done();
         return (host ? resumeStored() : done()).thenCompose(stored -> started).thenRun(() -> resumed = true);
     }
 

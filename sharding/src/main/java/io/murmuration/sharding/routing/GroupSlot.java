@@ -146,6 +146,11 @@ public final class GroupSlot {
         return bootstrap(() -> node.start(group.get(), contacts));
     }
 
+    /** Starts a replica as {@link GroupHost#startGrowing} does, unless one is running. */
+    public CompletionStage<Void> startGrowing() {
+        return bootstrap(() -> node.startGrowing(group.get(), contacts));
+    }
+
     private void joinNow() {
         joined = node.join(group.get(), contacts);
     }

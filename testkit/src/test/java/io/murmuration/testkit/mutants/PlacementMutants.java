@@ -65,6 +65,9 @@ final class PlacementMutants {
                         .patch("sharding/routing/GroupSlot.java", "voter.equals(removed)", "true")
                         .caughtByUnitTest("io.murmuration.testkit.sim.shards.StaleRemovalTest"
                                 + "#neverRemovesAVoterThatItDoesNotName"),
+                Mutant.of("sole member does not listen", "placement", "a lost disk creates a second service")
+                        .patch("core/bootstrap/RunningNodes.java", "round >= listenRounds && ", "")
+                        .caughtByUnitTest(test + "theFirstNodeListensForOtherNodesInTheDefaultMode"),
                 Mutant.of("shards grow before the map", "placement", "a new map can create them again")
                         .patch(growth, "mapIsAlone ? List.of(own) : map.shards().values()", "map.shards().values()")
                         .caughtByUnitTest(test + "noShardGrowsBeforeTheMap"));

@@ -118,6 +118,9 @@ public final class Bootstrap {
     private @Nullable String obstacle;
     private final KnownNodes contacts = new KnownNodes();
 
+    /** Null unless this node {@linkplain #listenFirst listens first}. */
+    private @Nullable RunningNodes running;
+
     /** Null unless the application places the group; see {@link #suggested}. */
     private @Nullable List<String> suggested;
 
@@ -217,6 +220,55 @@ public final class Bootstrap {
     }
 
     /**
+     * Makes a sole initial member look for its group among the nodes that contact it, before it bootstraps an empty
+     * one; see {@link RunningNodes}. It has no effect on any other node. Precedes {@link #start}.
+     *
+     * @param ticks for how many ticks it listens
+     */
+    public void listenFirst(int ticks) {
+        running = founds && others.isEmpty() ? new RunningNodes(ticks) : null;
+    }
+
+    /** {@return whether this node needs to know which nodes {@linkplain #heardFrom(String) it has heard from}} */
+    public boolean listens() {
+        return running != null && group == null;
+    }
+
+    /** Another node is running, whether or not it runs this group. */
+    public void heardFrom(String other) {
+        if (running != null && group == null && !other.equals(node)) {
+            running.heardFrom(other);
+        }
+    }
+
+    /** Another node has sent a request to a group of this name, so one exists even if none of its members answers. */
+    public void heardRequest(String from) {
+        if (running != null && group == null && !from.equals(node)) {
+            running.knowsGroup(from);
+        }
+    }
+
+    /**
+     * Notes what a message reveals about its sender. Precedes {@link #on}.
+     *
+     * @param theirs the sender's group, or null if it has none
+     */
+    public void heardFrom(Peer from, @Nullable UUID theirs, FoundingRpc rpc) {
+        if (running == null || group != null || from.node().equals(node)) {
+            return;
+        }
+        if (isClient(from)) {
+            running.isClient(from.node());
+        } else if (rpc instanceof Empty) {
+            running.isEmpty(from.node());
+        } else if (rpc instanceof BootstrapProbe && theirs != null) {
+            running.knowsGroup(from.node());
+        } else {
+            running.heardFrom(from.node());
+        }
+    }
+
+    /**
      * Names the nodes that the application expects to be members. A group that it places may be one of thousands on
      * hundreds of nodes, so only a node that is about to bootstrap asks them all at once. May precede {@link #start}.
      *
@@ -243,6 +295,9 @@ public final class Bootstrap {
     /** Repeats the requests. The shell calls it every T/2 until the node has joined. */
     public List<Effect> tick() {
         unconfirmedTicks = Math.min(unconfirmedTicks + 1, FORGET_TICKS);
+        if (running != null) {
+            running.nextRound();
+        }
         return group != null || inFlight != null ? List.of() : ask();
     }
 
@@ -331,6 +386,9 @@ public final class Bootstrap {
         if (!founds) {
             return Optional.of(
                     first ? BootstrapMessages.notBootstrapped(node) : BootstrapMessages.notFounded(node, others));
+        }
+        if (running != null && !running.allowBootstrap()) {
+            return Optional.of(BootstrapMessages.listening(running.awaited()));
         }
         List<String> missing =
                 others.stream().filter(other -> !empty.containsKey(other)).toList();
@@ -467,7 +525,8 @@ public final class Bootstrap {
         if (complete()) {
             return found();
         }
-        return Stream.concat(others.stream(), furtherNodes())
+        Collection<String> required = running == null ? others : running.names();
+        return Stream.concat(required.stream(), furtherNodes())
                 .distinct()
                 .filter(other -> !other.equals(node))
                 .map(other -> (Effect) new Send(other, new BootstrapProbe()))
@@ -489,6 +548,7 @@ public final class Bootstrap {
                 && heldBack == null
                 && withBackup.isEmpty()
                 && empty.keySet().containsAll(others)
+                && (running == null || running.allowBootstrap())
                 && contacts.asked();
     }
 

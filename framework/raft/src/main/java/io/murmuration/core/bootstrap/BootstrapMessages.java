@@ -35,6 +35,14 @@ final class BootstrapMessages {
                         + " must be the same on all nodes. If one is running, its log may give another reason.";
     }
 
+    static String listening(List<String> awaited) {
+        return "This node is the only initial member and has no data, so it checks that no other node has the group"
+                + " before it bootstraps one."
+                + (awaited.isEmpty() ? "" : " It is waiting for an answer from " + String.join(", ", awaited) + ".")
+                + " If it has lost its disk, start the other members. To create an empty group without this check,"
+                + " start it once with --bootstrap.";
+    }
+
     static String creating(List<String> missing) {
         return missing.isEmpty()
                 ? bootstrap(missing)
@@ -126,8 +134,8 @@ final class BootstrapMessages {
     static String duplicate(String self, Halt.Duplicate duplicate, String token) {
         return "This group was bootstrapped by mistake: another group of this name (" + duplicate.original()
                 + ", voters " + String.join(", ", duplicate.members().votingNodes()) + ") already has " + self
-                + " as a member, with an earlier disk. This replica serves nothing and keeps its data. To join the"
-                + " other group, "
+                + " as a member, with an earlier disk. This replica serves nothing and keeps its data. The commands"
+                + " that it has acknowledged are only here, so dump its journal first. To join the other group, "
                 + Remedy.erase(self) + "." + Remedy.thenReplace(self)
                 + " To run it as a separate group instead, remove the others' addresses and restart it with"
                 + " murmuration.keep-history = " + token + ".";

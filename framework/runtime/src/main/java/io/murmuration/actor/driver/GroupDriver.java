@@ -59,6 +59,11 @@ public final class GroupDriver implements Bootstrap.Port {
             return null;
         }
 
+        /** The nodes that have contacted this process, or are reachable in its cluster. */
+        default Collection<String> runningNodes() {
+            return List.of();
+        }
+
         /** The argument for {@link Bootstrap#holdBack}. */
         default @Nullable String heldBack() {
             return null;
@@ -173,6 +178,7 @@ public final class GroupDriver implements Bootstrap.Port {
             }
             toMonitor(monitor -> monitor.leaderKnown(m.known(), host.nanos()));
         } else if (message instanceof GroupMessage.OtherGroup m) {
+            core.heardRequest(m.node());
             toMonitor(monitor -> monitor.heardOtherGroup(m.node(), host.nanos()));
         } else if (message instanceof GroupMessage.Dismiss m) {
             toMonitor(monitor -> monitor.dismiss(m.node()));
@@ -210,6 +216,7 @@ public final class GroupDriver implements Bootstrap.Port {
             host.send(Endpoint.GROUP, from, deleted);
             return;
         }
+        core.heardFrom(wire.from(), wire.group(), rpc);
         boolean foreign = replica != null && wire.group() != null && !replica.owns(wire);
         boolean asks = rpc instanceof FoundingRpc.BootstrapProbe;
         if ((asks || !foreign) && (peers == null || peers.answers(wire))) {
@@ -256,6 +263,9 @@ public final class GroupDriver implements Bootstrap.Port {
         ticking = false;
         if (replica == null) {
             core.holdBack(host.heldBack());
+            if (core.listens()) {
+                host.runningNodes().forEach(core::heardFrom);
+            }
             reporter.reportObstacle(false);
             core.contacts(host.nodes());
             core.suggested(host.suggested());

@@ -43,6 +43,11 @@ public final class ReplicaLifecycle {
     /** Bounds the wait for a leadership transfer, because the phases of Pekko's CoordinatedShutdown are short. */
     private static final Duration TRANSFER_WAIT_MAX = Duration.ofSeconds(3);
 
+    /** How long a sole initial member listens. Other nodes reconnect about once a second, whatever T is. */
+    private static final Duration LISTEN_MIN = Duration.ofSeconds(3);
+
+    private static final int LISTEN_TICKS_MIN = 12;
+
     private static final String UNDECODABLE_REMEDY = " Deploy a release that can read it; nothing is lost.";
 
     /**
@@ -83,6 +88,14 @@ public final class ReplicaLifecycle {
 
         /** The data of the deleted group is erased, unless there is a failure. The host then stops the group. */
         default void deletionEnded(@Nullable Throwable failure) {}
+
+        /** Whether an operator has chosen {@code murmuration.bootstrap-mode}. */
+        default boolean hasExplicitBootstrapMode() {
+            return false;
+        }
+
+        /** Reports the {@link StartMode#risk} of a group that grows as a finding, or ends that with null. */
+        default void reportRisk(@Nullable String risk) {}
 
         /** For the metrics. */
         default void replicaFailed() {}
@@ -259,6 +272,9 @@ public final class ReplicaLifecycle {
         } else {
             mode = mode.loaded();
             Bootstrap core = actors().bootstrap(settings, mode.mayBootstrap(settings, journal), journal.incarnation());
+            if (mode.grows() && !host.hasExplicitBootstrapMode()) {
+                core.listenFirst((int) Math.max(LISTEN_TICKS_MIN, 2 * LISTEN_MIN.dividedBy(electionTimeout())));
+            }
             GroupDriver driver = new GroupDriver(settings.driver(), core, journal, actors());
             run().members = journal.members();
             run().driver = driver;
@@ -363,7 +379,9 @@ public final class ReplicaLifecycle {
     private void whileActive(GroupMessage message, GroupDriver driver) {
         if (message instanceof GroupMessage.MembersAre update) {
             run().members = update.members();
-            actors().logOnce(StartMode.risk(host.settings(), update.members()), true);
+            String risk = StartMode.risk(host.settings(), update.members());
+            actors().logOnce(risk, true);
+            host.reportRisk(mode.grows() ? risk : null);
         } else if (message instanceof GroupMessage.LevelIs update) {
             featureLevel = update.level();
         } else if (message instanceof GroupMessage.LeaderKnown update && update.known()) {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param create whether the application has asked to create the group, also under the name of a deleted one
  * @param first whether this process was started to bootstrap, and has not started the group before
  * @param placed whether the application chooses the initial members, instead of {@code murmuration.members}
+ * @param grows whether the group may start on this node alone, and then gains members without an operator
  * @param contacts supplies the nodes that the application expects to be members, or null. With them, a replica that
  *     halts or stays down passes its requests on
  */
@@ -20,16 +21,17 @@ public record StartMode(
         boolean create,
         boolean first,
         boolean placed,
+        boolean grows,
         @Nullable Supplier<Collection<String>> contacts) {
 
     /** The mode of later runs in this process. */
     StartMode loaded() {
-        return new StartMode(create, false, placed, contacts);
+        return new StartMode(create, false, placed, grows, contacts);
     }
 
     /** The mode once the replica has joined a live group. */
     StartMode joined() {
-        return new StartMode(false, false, placed, contacts);
+        return new StartMode(false, false, placed, grows, contacts);
     }
 
     /** A node whose replica was removed knows that the group exists, whatever its settings say. */
@@ -62,9 +64,9 @@ public record StartMode(
                 && !settings.initialMembers().containsAll(members.votingNodes());
         return exposed
                 ? "The group has voters that murmuration.members " + settings.initialMembers()
-                        + " does not name. If those"
-                        + " nodes lose their disks, this one bootstraps a second group. Set"
-                        + " murmuration.bootstrap-mode = never."
+                        + " does not name. If the nodes in that list lose their disks while the others are down, "
+                        + settings.node() + " bootstraps a second, empty group. Set"
+                        + " murmuration.bootstrap-mode = never, and restart " + settings.node() + "."
                 : null;
     }
 

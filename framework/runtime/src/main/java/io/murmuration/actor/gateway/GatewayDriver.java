@@ -499,6 +499,9 @@ public final class GatewayDriver implements ClientDriver.Host {
             return;
         }
         UUID id = driver.groupId();
+        if (id == null && wire.group() != null && bootstrapsAlone()) {
+            host.toGroup(new GroupMessage.OtherGroup(wire.from().node()));
+        }
         if (wire.body() instanceof ClientRpc.IsAt announced) {
             host.learnAddress(wire.from().node(), announced.address());
         } else if (wire.body() instanceof ClientRpc.Query query && (id == null || id.equals(wire.group()))) {
@@ -507,6 +510,12 @@ public final class GatewayDriver implements ClientDriver.Host {
         } else {
             drive(wire);
         }
+    }
+
+    private boolean bootstrapsAlone() {
+        return role == ReplicaRole.BOOTSTRAPPING
+                && settings.mayBootstrap()
+                && settings.initialMembers().equals(List.of(node));
     }
 
     private void onLeaderIs(GatewayMessage.LeaderIs update) {

@@ -4,6 +4,7 @@ import io.murmuration.Group;
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.RenamedKey;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.driver.Erasure;
 import io.murmuration.actor.driver.GroupDriver;
@@ -18,6 +19,7 @@ import io.murmuration.actor.gateway.QueryEvaluator;
 import io.murmuration.actor.memory.MemoryExtension;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.metrics.NodeMetrics;
+import io.murmuration.actor.replica.RedundancyReports;
 import io.murmuration.actor.transport.InboundRoutes;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.model.Codec;
@@ -243,6 +245,16 @@ public final class GroupActor implements ReplicaLifecycle.Host {
         var unused = failure == null
                 ? deletion.erased().complete(null)
                 : deletion.erased().completeExceptionally(failure);
+    }
+
+    @Override
+    public boolean hasExplicitBootstrapMode() {
+        return RenamedKey.BOOTSTRAP_MODE.isSet(context.actor().getSystem().settings().config());
+    }
+
+    @Override
+    public void reportRisk(@Nullable String risk) {
+        RedundancyReports.of(context.actor().getSystem()).setRisk(context.group().name(), risk);
     }
 
     @Override

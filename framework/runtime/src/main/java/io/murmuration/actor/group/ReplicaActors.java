@@ -312,6 +312,11 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
     }
 
     @Override
+    public Collection<String> runningNodes() {
+        return context.routes().runningNodes();
+    }
+
+    @Override
     public @Nullable String heldBack() {
         return namesake == null ? null : namesake.obstacle();
     }

@@ -186,6 +186,18 @@ public final class NodeDirectory {
         }
 
         @Override
+        public Collection<String> runningNodes() {
+            Set<String> nodes = new TreeSet<>();
+            learnedAddresses.forEach((name, address) -> nodes.add(name));
+            seen.forEach((name, location) -> {
+                if (location.reachable()) {
+                    nodes.add(name);
+                }
+            });
+            return nodes;
+        }
+
+        @Override
         public void beat(String node, Wire wire) {
             heartbeats.tell(new HeartbeatsActor.Post(group, node, wire));
         }

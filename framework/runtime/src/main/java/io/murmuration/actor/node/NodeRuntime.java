@@ -138,6 +138,7 @@ public final class NodeRuntime {
      *
      * @param create whether to create the group if it does not exist, regardless of the settings and of an earlier
      *     deletion
+     * @param grows see {@link StartMode#grows}
      * @param contacts supplies the nodes that get the requests if the replica halts or stays down, or null
      * @param running the map to which the replica is added, and from which it is removed when its group is deleted
      * @throws IllegalArgumentException if the settings are invalid or the state machine's types cannot be encoded
@@ -146,12 +147,14 @@ public final class NodeRuntime {
     public <S> Replica<S> start(
             Group<S> group,
             boolean create,
+            boolean grows,
             @Nullable Supplier<Collection<String>> contacts,
             Map<String, Replica<?>> running) {
         GroupSettings settings = GroupSettings.from(system.settings().config());
         Codec codec = checked(group);
         boolean first = settings.bootstrapsOnce() && startedOnce.add(group.name());
-        StartMode mode = new StartMode(create, first, false, contacts == null ? null : guarded(group.name(), contacts));
+        StartMode mode =
+                new StartMode(create, first, false, grows, contacts == null ? null : guarded(group.name(), contacts));
         return start(group, settings, codec, mode, running);
     }
 
@@ -171,7 +174,7 @@ public final class NodeRuntime {
             throw new IllegalArgumentException("This node, " + settings.node() + ", is not among the initial members "
                     + initialMembers + " of group " + group.name() + ". Call join instead, and add the node.");
         }
-        StartMode mode = new StartMode(initialMembers != null, false, true, guarded(group.name(), contacts));
+        StartMode mode = new StartMode(initialMembers != null, false, true, false, guarded(group.name(), contacts));
         return start(group, settings, checked(group), mode, running);
     }
 

@@ -17,6 +17,7 @@ public final class RedundancyReports implements Extension {
     };
 
     private final Map<String, String> messages = new ConcurrentHashMap<>();
+    private final Map<String, String> risks = new ConcurrentHashMap<>();
 
     public static RedundancyReports of(ActorSystem<?> system) {
         return system.registerExtension(ID);
@@ -27,8 +28,14 @@ public final class RedundancyReports implements Extension {
         messages.compute(group, (name, earlier) -> message);
     }
 
+    /** Reports that losing this node's disk could create a second service. It shows once there is no other report. */
+    public void setRisk(String group, @Nullable String risk) {
+        risks.compute(group, (name, earlier) -> risk);
+    }
+
     @Nullable
     String get(String group) {
-        return messages.get(group);
+        String message = messages.get(group);
+        return message != null ? message : risks.get(group);
     }
 }

@@ -68,6 +68,11 @@ public interface OutboundRoutes {
      */
     default void stuck(String why) {}
 
+    /** The nodes that have announced their address to this process, or are reachable in its cluster. */
+    default Collection<String> runningNodes() {
+        return List.of();
+    }
+
     /** The nodes whose addresses are known. */
     default Collection<String> nodes() {
         return List.of();

@@ -12,9 +12,15 @@ import java.util.function.Supplier;
  * @param contacts supplies the nodes that are expected to be members
  */
 record GroupStart(Kind kind, Group<?> group, List<String> initialMembers, Supplier<Collection<String>> contacts) {
+    /** Whether the node's settings decide about a bootstrap. */
+    boolean isConfigured() {
+        return kind == Kind.START || kind == Kind.START_GROWING;
+    }
+
     /** The method of {@code Murmuration} that was called. */
     enum Kind {
         START,
+        START_GROWING,
         CREATE,
         JOIN,
         CLIENT

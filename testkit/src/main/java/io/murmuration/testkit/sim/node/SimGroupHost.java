@@ -71,6 +71,12 @@ public final class SimGroupHost implements GroupHost {
     }
 
     @Override
+    public <S> Replica<S> startGrowing(Group<S> group, Supplier<Collection<String>> contacts) {
+        List<String> members = node(group.name()).startup().initialMembers();
+        return replica(new GroupStart(GroupStart.Kind.START_GROWING, group, members, contacts));
+    }
+
+    @Override
     public <S> Replica<S> create(Group<S> group, List<String> initialMembers, Supplier<Collection<String>> contacts) {
         return replica(new GroupStart(GroupStart.Kind.CREATE, group, initialMembers, contacts));
     }

@@ -15,6 +15,8 @@ import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,10 @@ public final class SimHost {
     private LinkWindows linkWindows = new LinkWindows();
     private NodeActivationHolds holds = new NodeActivationHolds();
     private final SimVolume volume = new SimVolume(this);
+    /** The nodes whose messages have reached this process. */
+    private final Set<String> heardFrom = new TreeSet<>();
+
+    private boolean hasAddresses = true;
     private boolean up;
     private long process;
     private int syncing;
@@ -61,6 +67,7 @@ public final class SimHost {
     public void start() {
         up = true;
         process++;
+        heardFrom.clear();
         volume.processStarts();
         comparisons = new ComparisonTurns();
         scans = new EntityScans();
@@ -132,6 +139,19 @@ public final class SimHost {
 
     LinkWindows linkWindows() {
         return linkWindows;
+    }
+
+    Set<String> heardFrom() {
+        return heardFrom;
+    }
+
+    /** From now on, its replicas know of no other node from their configuration. */
+    public void forgetAddresses() {
+        hasAddresses = false;
+    }
+
+    boolean hasAddresses() {
+        return hasAddresses;
     }
 
     /** Whether more than one group runs here. */

@@ -30,9 +30,10 @@ final class SimLifecycle implements ReplicaLifecycle.Host {
         if (contacts == null && node.environment().suggested() != null) {
             contacts = () -> Objects.requireNonNull(node.environment().suggested());
         }
-        boolean placed = contacts != null && (groupStart == null || groupStart.kind() != GroupStart.Kind.START);
+        boolean placed = contacts != null && (groupStart == null || !groupStart.isConfigured());
         boolean create = groupStart != null && groupStart.kind() == GroupStart.Kind.CREATE;
-        this.core = new ReplicaLifecycle(new StartMode(create, false, placed, contacts), this);
+        boolean grows = groupStart != null && groupStart.kind() == GroupStart.Kind.START_GROWING;
+        this.core = new ReplicaLifecycle(new StartMode(create, false, placed, grows, contacts), this);
     }
 
     @Override
@@ -40,7 +41,7 @@ final class SimLifecycle implements ReplicaLifecycle.Host {
         SimNode.Startup startup = node.startup();
         List<String> initialMembers = groupStart == null ? startup.initialMembers() : groupStart.initialMembers();
         boolean joins = node.environment().suggested() != null && !initialMembers.contains(node.name());
-        boolean configured = !joins && (groupStart == null || groupStart.kind() == GroupStart.Kind.START);
+        boolean configured = !joins && (groupStart == null || groupStart.isConfigured());
         return new ReplicaLifecycle.Settings(
                 node.name(),
                 joins ? List.of(node.name()) : initialMembers,

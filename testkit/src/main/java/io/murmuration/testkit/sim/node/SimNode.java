@@ -437,6 +437,9 @@ public final class SimNode {
 
     /** Delivers a message to an actor of this node. */
     public void receive(ActorKind to, Object message) {
+        if (message instanceof Wire wire) {
+            host.heardFrom().add(wire.from().node());
+        }
         if (to == ActorKind.GATEWAY) {
             running(gateway).receive(message);
         } else if (to == ActorKind.CALLER) {

@@ -13,6 +13,7 @@ import io.murmuration.core.model.StartingPoint;
 import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -160,7 +161,12 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
 
     @Override
     public Collection<String> nodes() {
-        return node.environment().contacts();
+        return node.host().hasAddresses() ? node.environment().contacts() : List.of();
+    }
+
+    @Override
+    public Collection<String> runningNodes() {
+        return node.host().heardFrom();
     }
 
     @Override

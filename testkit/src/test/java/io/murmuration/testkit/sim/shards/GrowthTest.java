@@ -120,6 +120,41 @@ final class GrowthTest {
         assertThat(survivors).as("the moments span the growth").contains(0, SHARDS);
     }
 
+    @Test
+    void theFirstNodeAsksTheNodesThatItKnowsInTheDefaultMode() {
+        assertRejoinsInTheDefaultMode(true);
+    }
+
+    @Test
+    void theFirstNodeListensForOtherNodesInTheDefaultMode() {
+        assertRejoinsInTheDefaultMode(false);
+    }
+
+    private void assertRejoinsInTheDefaultMode(boolean hasAddresses) {
+        for (int seed = 0; seed < 8; seed++) {
+            growUntil(seed);
+            assertGrownWith(1);
+            SimProcess first = nodes.get(0);
+            first.crash(0);
+            first.host.wipe();
+            first.host.nodes().forEach(node -> node.configure(new SimNode.Startup(List.of("n1"), true, "")));
+            if (!hasAddresses) {
+                first.host.forgetAddresses();
+            }
+            pass(6 * seed);
+            // Its connections take a while to come up.
+            simulation.operator().cutOff(List.of(first), seed % 4 * T.toNanos());
+
+            first.start();
+
+            assertThat(written(nodes.get(1))).as("seed %d", seed).isEqualTo(SHARDS);
+            assertGrownWith(2);
+            assertThat(Operator.journal(first.node(PlacementMap.PLACEMENT)).group())
+                    .isEqualTo(Operator.journal(nodes.get(1).node(PlacementMap.PLACEMENT))
+                            .group());
+        }
+    }
+
     private void startOne(long seed) {
         // Only a run in which the service refills lost disks by itself will do.
         simulation = LongStream.iterate(1_000 * seed, next -> next + 1)
@@ -146,7 +181,7 @@ final class GrowthTest {
         simulation.engine().calm();
         nodes = simulation.nodes();
         nodes.get(0).start();
-        pass(20);
+        pass(26);
         assertThat(written(nodes.get(0))).isEqualTo(SHARDS);
     }
 
