@@ -118,7 +118,8 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          */
         EFFECTS_DELAYED,
         /**
-         * Timers are firing late. Only the leader reports this.
+         * Timers are firing late, because the group is slow or they wait for memory or an index. Only the leader
+         * reports a slow group, but any replica reports what its timers wait for.
          *
          * @since 0.2.0
          */

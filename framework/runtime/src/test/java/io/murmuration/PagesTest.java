@@ -99,18 +99,23 @@ final class PagesTest {
         assertThat(marked).isEqualTo(shown);
     }
 
+    /** A region may end and begin again, to leave lines out. */
     private static List<String> region(Page.Sample sample) {
         List<String> lines = SourceTree.lines(Sources.TREE.root().resolve(sample.file()));
-        List<String> stripped = lines.stream().map(String::strip).toList();
-        int begin = stripped.indexOf("// sample " + sample.region() + " begins");
-        int end = stripped.indexOf("// sample " + sample.region() + " ends");
-        if (begin < 0 || end < begin) {
-            return List.of("(there is no such region)");
+        List<String> shown = new ArrayList<>();
+        int indent = -1;
+        boolean inside = false;
+        for (String line : lines) {
+            if (line.strip().equals("// sample " + sample.region() + " begins")) {
+                indent = indent < 0 ? line.indexOf('/') : indent;
+                inside = true;
+            } else if (line.strip().equals("// sample " + sample.region() + " ends")) {
+                inside = false;
+            } else if (inside) {
+                shown.add(line.isBlank() ? "" : line.substring(indent));
+            }
         }
-        int indent = lines.get(begin).indexOf('/');
-        return lines.subList(begin + 1, end).stream()
-                .map(line -> line.isBlank() ? "" : line.substring(indent))
-                .toList();
+        return indent < 0 || inside ? List.of("(there is no such region)") : shown;
     }
 
     // ---- names

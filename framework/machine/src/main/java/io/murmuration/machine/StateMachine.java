@@ -497,7 +497,8 @@ public final class StateMachine<S> {
          * @param type a record, an enum, or a sealed interface of all events
          * @param time how long an event is kept, measured in {@link Meta#elapsed}
          * @param bytes the maximum size of the events of one group or shard. Unless
-         *     {@code murmuration.entities.storage} is {@code disk}, a node keeps only as many as fit its heap
+         *     {@code murmuration.entities.storage} is {@code disk}, a replica keeps at most 64 MiB, and at most an
+         *     eighth of its share of the memory for data
          * @return this builder
          * @throws IllegalArgumentException if the type is open to subclasses, a limit is out of range, or the machine
          *     already publishes another type
@@ -599,13 +600,14 @@ public final class StateMachine<S> {
         }
 
         /**
-         * Makes an exception in a fold reject that command, instead of stopping every replica. The leader folds each
-         * command once before it logs it. If that throws, it logs a rejection in its place, which no replica and no
-         * later release ever folds. The caller gets {@code NotAppliedException.FoldThrew}. From feature level 7, a
-         * timer or an effect's result is set aside for an operator to retry.
+         * Makes an exception in a fold reject that command. Without this, it stops every replica of a plain state. The
+         * leader folds each command once before it logs it. If that throws, it logs a rejection in its place, which no
+         * replica and no later release ever folds. The caller gets {@code NotAppliedException.FoldThrew}, and its
+         * idempotency key retains that failure. A timer or an effect's result is set aside for an operator to retry, up
+         * to 64 MiB in each group, and is dropped beyond that. A sent command is retried.
          *
-         * <p>Use it with an immutable state. An {@code OutOfMemoryError} or an undecodable command still stops the
-         * replica.
+         * <p>Use it with an immutable state. It does not cover an {@code OutOfMemoryError}, an undecodable command or
+         * an upgrade command, which still stop the replicas of a plain state.
          *
          * @return this builder
          * @since 0.2.0

@@ -99,7 +99,10 @@ public record Customer(long spent) {
         rows.put(Order.TABLE, id, new Order(id, Status.RESERVING, meta.time(), items, items.size(), 0));
         var result = Applied.of(this, id).schedule(id, place.payWithin(), new Expire(place.customer(), id));
         for (var item : items.entrySet()) {
-            String key = meta.version() == 0 ? id : item.getKey();
+            String key = item.getKey();
+            // sample request ends
+            key = meta.version() == 0 ? id : key;
+            // sample request begins
             result = result.request(key, new Reserve(item.getKey(), id, item.getValue()));
         }
         return result;
@@ -116,9 +119,13 @@ public record Customer(long spent) {
                 rows.find(Order.TABLE, reserve.order()).filter(Order::isOpen).orElse(null);
         if (order != null) {
             rows.put(Order.TABLE, order.id(), order.reserved(cost));
-        } else if (meta.version() > 0) { // a Reserve of version 0 has another key, so its Release can overtake it
+        }
+        // sample answer ends
+        if (order == null && meta.version() > 0) {
+            // A Reserve of version 0 has another key, so its Release can overtake it.
             return Applied.of(this).emit(reserve.product(), new Release(reserve.product(), reserve.order()));
         }
+        // sample answer begins
         return Applied.of(this);
     }
     // sample answer ends
@@ -147,11 +154,17 @@ public record Customer(long spent) {
         if (order == null) {
             return Applied.rejected(this, "This customer has no such open order.");
         }
-        boolean awaits = status == Status.OUT_OF_STOCK && meta.version() > 0;
+        boolean awaits = status == Status.OUT_OF_STOCK;
+        // sample compensate ends
+        awaits &= meta.version() > 0;
+        // sample compensate begins
         rows.put(Order.TABLE, id, awaits ? order.releasing(order.items().size()) : order.with(status));
         var result = Applied.of(this).cancel(id);
         for (String product : new TreeSet<>(order.items().keySet())) {
-            String key = meta.version() == 0 ? id : product; // that of its Reserve
+            String key = product; // that of its Reserve
+            // sample compensate ends
+            key = meta.version() == 0 ? id : key;
+            // sample compensate begins
             Release release = new Release(product, id);
             result = awaits ? result.request(key, release) : result.emit(key, release);
         }

@@ -27,7 +27,9 @@ public final class Shop {
         return Customer.kind()
                 .kind("products", Product.kind())
                 .publishing(Customer.Sold.class, Duration.ofDays(7), 1L << 30)
+                // sample machine ends
                 .version(1)
+                // sample machine begins
                 .rejectingOnException()
                 .build();
     }

@@ -63,7 +63,7 @@ enum Metric {
     SNAPSHOT_AGE_SECONDS("Time since the replica stored its newest snapshot."),
     BACKUP_AGE_SECONDS("Time since this replica took the newest backup that was reported as stored."),
     ARCHIVE_RESTORABLE_TIMESTAMP_SECONDS(
-            "The newest time that every `backup --follow` has reported as restorable, or 0 while one reports none."),
+            "The newest time that every backup with --follow has reported as restorable, or 0 while one reports none."),
     ARCHIVE_AGE_SECONDS("Time since the newest moment that an archiver can restore; infinite while it reports none."),
     FOLLOWER_LAG_ENTRIES("Entries of the leader's log that the follower has not acknowledged."),
     BATCH_HELD_SECONDS("How long the first command in the leader's queue has waited, by what holds it back."),

@@ -484,7 +484,7 @@ public final class Explainer {
                         "This leader refused commands " + seconds(leading.refusedAsLate())
                                 + " ago, because it could not answer them within their timeouts."
                                 + hold(leading) + " Reduce the load, or " + remedy(leading.heldBy())
-                                + ". To see whether this node is the cause, run \"murmuration transfer\".");
+                                + ". To see whether this node is the cause, run " + Remedy.command("transfer") + ".");
             }
             return;
         }

@@ -477,7 +477,7 @@ class ExplainerTest {
     @Test
     void namesWhatAStandingQueueWaitsForAndSuggestsATransfer() {
         assertThat(overloaded(HoldReason.DRY_RUN))
-                .contains("because the leader is still folding", "make the folds faster.", "murmuration transfer");
+                .contains("because the leader is still folding", "make the folds faster.", "transfer --group ");
         assertThat(overloaded(HoldReason.PIPELINE))
                 .contains("this node's network links and the followers' disks", "murmuration transfer")
                 .doesNotContain("folds");
