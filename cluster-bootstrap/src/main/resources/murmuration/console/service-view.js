@@ -63,6 +63,10 @@ export class ServiceView {
     if (!this.#placement) return banner('verdict', 'unknown', 'Asking the node…');
     const {service, balanced, why, shards, replicationFactor} = this.#placement;
     if (!balanced) return banner('verdict', 'warn', `${service} is not balanced.`, why);
+    if (shards[0].voters.length < replicationFactor) {
+      return banner('verdict', 'ok', `${service} is balanced.`,
+        `It runs on one node, and has no redundancy until ${replicationFactor} nodes have joined.`);
+    }
     return banner('verdict', 'ok', `${service} is balanced.`,
       `${count(shards.length, 'shard')}, each with ${count(replicationFactor, 'replica')}.`);
   }

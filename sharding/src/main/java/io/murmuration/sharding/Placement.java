@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param service the service's name
  * @param replicationFactor the number of replicas that each shard should have
  * @param balanced whether every shard has its replicas and a leader, no move is in progress or needed, and no node has
- *     data left to erase
+ *     data left to erase. A service that {@linkplain ShardedGroup#startingOnOneNode starts on one node} needs only one
+ *     replica of each shard until a second node joins
  * @param why why the placement is not balanced, or null
  * @param nodes the nodes that host or may host replicas, by name
  * @param shards the shards, by number

@@ -98,7 +98,10 @@ public final class OkToStopCommand extends RemoteCommand {
                     blockers = judge(answers, committed);
                 }
                 boolean retry = wait || blockers.stream().map(Blocker::reason).allMatch(UNDECIDED::contains);
-                if (blockers.isEmpty() || !retry || !awaitRetry(RETRY, describe(blockers.get(0)))) {
+                if (blockers.isEmpty()
+                        || !retry
+                        || isOnlyNode(answers, blockers)
+                        || !awaitRetry(RETRY, describe(blockers.get(0)))) {
                     return finish(answers, blockers);
                 }
             } catch (CommandException failure) {
@@ -233,12 +236,32 @@ public final class OkToStopCommand extends RemoteCommand {
                 .collect(Collectors.toSet());
     }
 
+    /** Whether the stop is refused only because there is no other node, which no wait changes. */
+    private boolean isOnlyNode(List<Answer> answers, List<Blocker> blockers) {
+        return !blockers.isEmpty()
+                && blockers.stream().allMatch(blocker -> blocker.reason() == Reason.NO_MAJORITY)
+                && answers.stream()
+                        .map(Answer::report)
+                        .allMatch(report -> report != null && report.node().equals(node))
+                && answers.stream()
+                        .flatMap(Answer::replicas)
+                        .allMatch(replica -> replica.voters().equals(List.of(node))
+                                && replica.learners().isEmpty());
+    }
+
     private int finish(List<Answer> answers, List<Blocker> blockers) {
         ObjectNode json = Output.object().put("node", node).put("ok", blockers.isEmpty());
         output.line(blockers.isEmpty() ? "%s can stop." : "%s must not stop now.", node);
         ArrayNode reasons = json.putArray("blockers");
+        if (isOnlyNode(answers, blockers)) {
+            output.line(
+                    "%s is the only node, so its groups are unavailable while it is down. A restart loses no data."
+                            + " Grow to three nodes, or accept the outage.",
+                    node);
+        } else {
+            blockers.forEach(blocker -> output.line("%s", describe(blocker)));
+        }
         for (Blocker blocker : blockers) {
-            output.line("%s", describe(blocker));
             reasons.addObject()
                     .put("group", blocker.group())
                     .put("reason", blocker.reason().name().toLowerCase(Locale.ROOT))

@@ -132,6 +132,11 @@ public final class ShardsCommand extends RemoteCommand {
         output.line(
                 "Completed: %d replica moves, %d leadership transfers.",
                 placement.replicaMoves(), placement.leaderMoves());
+        if (placement.balanced() && placement.shards().get(0).voters().size() < placement.replicationFactor()) {
+            output.line(
+                    "%s runs on one node, and has no redundancy until %d nodes have joined.",
+                    placement.service(), placement.replicationFactor());
+        }
         output.line("%s", verdict(placement));
     }
 

@@ -444,6 +444,10 @@ public final class ServiceNode {
             if (awaited == null && map.header().assigned() == 0) {
                 return "The service " + service + " is assigning its shards.";
             }
+            if (awaited == null && startsOnOneNode && host && !map.nodes().containsKey(settings.node())) {
+                // Until then a service on one node is balanced, so a wait for its growth would end at once.
+                return "This node has not joined the service " + service + " yet." + cause;
+            }
             return awaited != null ? awaited : missingReplica(map, running);
         }
         return host && running.stream().allMatch(shard -> shard == PlacementMap.PLACEMENT)

@@ -58,6 +58,14 @@ public final class Growth {
         return next;
     }
 
+    /** Whether all groups are on one node, and no other has joined to take replicas. The service then needs no move. */
+    static boolean isOnOneNode(PlacementMap map) {
+        List<String> first = map.shard(PlacementMap.PLACEMENT).voters();
+        return first.size() == 1
+                && map.shards().values().stream().allMatch(shard -> shard.voters().equals(first))
+                && map.nodes().values().stream().noneMatch(node -> node.hosts() && !first.contains(node.name()));
+    }
+
     private static boolean mayGrow(PlacementMap map, ShardEntry shard) {
         return shard.voters().size() == 1
                 && shard.move() == null

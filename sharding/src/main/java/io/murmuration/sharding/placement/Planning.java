@@ -122,7 +122,7 @@ public final class Planning {
                 List.of(info(map, map.shard(PlacementMap.PLACEMENT), 0, repairs, grows)),
                 new Limits(1, 1, 0));
         Plan plan = Planner.plan(
-                identity.replicationFactor(),
+                grows && Growth.isOnOneNode(map) ? 1 : identity.replicationFactor(),
                 nodes,
                 IntStream.range(0, identity.shards())
                         .mapToObj(number -> info(map, map.shard(number), number, repairs, grows))

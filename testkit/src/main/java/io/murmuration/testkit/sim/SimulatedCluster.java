@@ -220,7 +220,8 @@ public final class SimulatedCluster<S> {
     }
 
     /**
-     * Sets the number of nodes.
+     * Sets the number of nodes. A sharded service needs as many as its replication factor, or exactly one if it
+     * {@linkplain ShardedGroup#startingOnOneNode starts on one node}.
      *
      * @param count from 1 to 9
      * @return a copy with that number of nodes
@@ -486,8 +487,9 @@ public final class SimulatedCluster<S> {
 
     private Report run(ShardedGroup<S> sharded, Workload workload) {
         require(
-                nodes >= sharded.replicationFactor(),
-                "The replication factor is " + sharded.replicationFactor() + ", so " + nodes + " nodes are too few.");
+                nodes >= sharded.replicationFactor() || (nodes == 1 && sharded.startsOnOneNode()),
+                "The replication factor is " + sharded.replicationFactor() + ", so " + nodes + " nodes are too few."
+                        + (sharded.startsOnOneNode() ? " Use one node, or enough for the service to grow." : ""));
         Trace lines = new Trace(trace);
         Codec values = codec == null ? null : codec.apply(machine);
         UnevaluatedChecks checks = new UnevaluatedChecks();

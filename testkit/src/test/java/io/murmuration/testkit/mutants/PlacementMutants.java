@@ -61,6 +61,9 @@ final class PlacementMutants {
                 Mutant.of("service grows through two voters", "placement", "a new node that fails stops shards")
                         .patch("sharding/placement/Planning.java", "(grows && shard.voters().size() == 1)", "false")
                         .caughtByUnitTest(test + "keepsEverythingOnTheFirstNodeUntilThereAreThree"),
+                Mutant.of("joined nodes leave one replica balanced", "placement", "no wait sees the growth")
+                        .patch(growth, "node.hosts() && !first.contains(node.name())", "false")
+                        .caughtByUnitTest(test + "keepsEverythingOnTheFirstNodeUntilThereAreThree"),
                 Mutant.of("stale removal undoes a growth", "placement", "a shard has one replica again")
                         .patch("sharding/routing/GroupSlot.java", "voter.equals(removed)", "true")
                         .caughtByUnitTest("io.murmuration.testkit.sim.shards.StaleRemovalTest"

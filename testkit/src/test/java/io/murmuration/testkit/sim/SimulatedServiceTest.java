@@ -107,6 +107,20 @@ final class SimulatedServiceTest {
     }
 
     @Test
+    void runsAServiceThatStartsOnOneNodeOnOneNode() {
+        ShardedGroup<Long> payments = payments((sum, receive, meta) -> Applied.of(sum + 1));
+        SimulatedCluster<Long> service = SimulatedCluster.of(payments.startingOnOneNode())
+                .lasting(SHORT)
+                .atEnd("money is conserved", sums -> sums.stream().mapToLong(sum -> sum).sum() == 0);
+        Workload pays = (random, caller) -> new Pay("k" + random.nextInt(8), "k" + random.nextInt(8));
+
+        for (long seed = 1; seed <= Long.getLong("seeds", 2); seed++) {
+            assertThat(service.nodes(1).seed(seed).run(pays).answered()).isPositive();
+        }
+        assertThatThrownBy(() -> service.nodes(2).run(pays)).hasMessageContaining("Use one node");
+    }
+
+    @Test
     void refusesSettingsThatDoNotFitAService() {
         SimulatedCluster<Long> service = SimulatedCluster.of(payments((sum, receive, meta) -> Applied.of(sum)));
 

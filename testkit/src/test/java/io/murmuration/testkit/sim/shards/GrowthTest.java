@@ -54,6 +54,7 @@ final class GrowthTest {
     @Test
     void keepsEverythingOnTheFirstNodeUntilThereAreThree() {
         startOne(1);
+        assertThat(placement().why()).isNull();
         nodes.get(1).start();
         pass(60);
         assertThat(voters()).containsOnly(List.of("n1"));
