@@ -22,6 +22,8 @@ ENV MURMURATION_DATA_DIR=/data/node
 ENV MURMURATION_BIND=0.0.0.0
 # By default, glibc keeps freed native memory in up to eight arenas for each core of the host.
 ENV MALLOC_ARENA_MAX=2
+# RocksDB replaces its unpacked library there. By default, each killed process would leave a copy.
+ENV ROCKSDB_SHAREDLIB_DIR=/tmp
 # The service's API, Pekko remoting and Pekko Management.
 EXPOSE 8081 17355 7626
 

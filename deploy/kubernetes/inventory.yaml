@@ -94,7 +94,7 @@ spec:
             - {name: MURMURATION_TLS_CA, value: "/tls/ca.crt"}
             - {name: MURMURATION_ADMIN_TOKEN, valueFrom: {secretKeyRef: {name: inventory-admin, key: token}}}
           envFrom:
-            # Holds MURMURATION_BOOTSTRAP=true, and exists only until the first start has created the group.
+            # Holds MURMURATION_BOOTSTRAP=true, and exists only until the first start has created the service.
             - configMapRef: {name: inventory-first-start, optional: true}
           ports:
             - {name: http, containerPort: 8081}

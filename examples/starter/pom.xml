@@ -26,6 +26,12 @@
       <artifactId>murmuration-http</artifactId>
       <version>${murmuration.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-rocksdb</artifactId>
+      <version>${murmuration.version}</version>
+      <scope>runtime</scope>
+    </dependency>
     <!-- Any SLF4J 2 backend will do. -->
     <dependency>
       <groupId>ch.qos.logback</groupId>

@@ -126,6 +126,16 @@ final class DeployFilesTest {
     }
 
     @Test
+    void theStarterKeepsItsEntitiesOnDiskAndNeverBootstrapsByItself() {
+        Config config = NodeConfig.load(
+                Map.of(), "--node", "n1", "--members", "n1", "--addresses", "n1=127.0.0.1:1", "--data-dir", "data");
+
+        assertThat(config.getString("murmuration.entities.storage")).isEqualTo("disk");
+        assertThat(GroupSettings.from(config).mayBootstrap()).isFalse();
+        assertThat(manifest).contains("mountPath: " + environment.get("ROCKSDB_SHAREDLIB_DIR") + "}");
+    }
+
+    @Test
     void theImageLetsAFoldThatRunsOutOfMemoryFailOnlyItsCommand() {
         assertThat(dockerfile.substring(dockerfile.indexOf("ENTRYPOINT")) + manifest)
                 .doesNotContain("OnOutOfMemoryError");

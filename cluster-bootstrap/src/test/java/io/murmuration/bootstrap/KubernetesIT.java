@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Replica;
+import io.murmuration.sharding.ShardedService;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,7 +70,7 @@ final class KubernetesIT {
         run(0, "sed '/updateStrategy/d; s/replicas: 3/replicas: 0/' deploy/*/inventory.yaml | kubectl apply -f -");
         assertThat(run(2, ROLLOUT)).contains("RollingUpdate");
 
-        assertThat(follow("Start three nodes")).containsPattern("inventory +inventory-0 .* ok");
+        assertThat(follow("Start three nodes")).contains("inventory is balanced.");
     }
 
     @BeforeEach
@@ -160,7 +161,7 @@ final class KubernetesIT {
         kubelet.lostQuorums.clear();
     }
 
-    /** Runs last, because the page knows only one of the groups. */
+    /** Runs last, because the page knows only the service. */
     @Test
     @Order(Integer.MAX_VALUE)
     void restoresABackupAndRecoversFromOneVolume() throws Exception {
@@ -178,7 +179,7 @@ final class KubernetesIT {
         follow("Work on the volumes");
         follow("Recover from a lost majority");
         assertThat(groupId()).isNotEqualTo(restored);
-        assertThat(result(inventory().status()).members()).containsExactlyElementsOf(PODS);
+        assertThat(result(shard().status()).members()).containsExactlyInAnyOrderElementsOf(PODS);
         kubelet.lostQuorums.clear();
     }
 
@@ -190,19 +191,24 @@ final class KubernetesIT {
         assertThat(kubelet.deleted).containsExactly(pod);
     }
 
-    private Replica<?> inventory() {
-        String pod = kubelet.crashing.contains("inventory-0") ? "inventory-1" : "inventory-0";
-        return kubelet.node(pod).replicas().stream()
-                .filter(replica -> replica.group().equals("inventory"))
+    private ShardedService inventory() {
+        return kubelet.service(kubelet.crashing.contains("inventory-0") ? "inventory-1" : "inventory-0");
+    }
+
+    /** The replica of the shard that {@link #add} writes to. */
+    private Replica<?> shard() {
+        String group = StandInKubelet.SERVICE.groupName(StandInKubelet.SERVICE.shardOf("test"));
+        return kubelet.node("inventory-0").replicas().stream()
+                .filter(replica -> replica.group().equals(group))
                 .findFirst()
                 .orElseThrow();
     }
 
     private String groupId() {
-        return result(inventory().status()).groupId();
+        return result(shard().status()).groupId();
     }
 
-    /** Fails unless the group has a quorum, and all earlier commands. */
+    /** Fails unless the shard has a quorum, and all earlier commands. */
     private void add() {
         count++;
         assertThat(result(inventory().ask(new Tally.Add("test"), Installation.LONG)))

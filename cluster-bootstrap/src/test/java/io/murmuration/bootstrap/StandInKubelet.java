@@ -5,6 +5,10 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.Group;
 import io.murmuration.Murmuration;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Entities;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.ShardedService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +33,15 @@ import org.jspecify.annotations.Nullable;
  * loopback address, and reports its state to the API server. A pod with a command of its own only gets its volumes.
  */
 final class StandInKubelet implements AutoCloseable {
-    /** The groups that a node starts. */
-    final List<String> groups = new CopyOnWriteArrayList<>(List.of("inventory", "audit"));
+    /** Has the name and the shards of the starter's service. */
+    static final ShardedGroup<Entities<Long>> SERVICE = ShardedGroup.of(
+            "inventory",
+            Entities.startingFrom(0L, Tally.Add.class, Tally.Add::origin)
+                    .on(Tally.Add.class, (count, add, meta) -> Applied.of(count + 1, count + 1))
+                    .build());
+
+    /** The groups that a node starts beside the service. */
+    final List<String> groups = new CopyOnWriteArrayList<>(List.of("audit"));
 
     /** The names of the pods whose containers crash, also after a replacement. */
     final Set<String> crashing = ConcurrentHashMap.newKeySet();
@@ -117,9 +129,20 @@ final class StandInKubelet implements AutoCloseable {
                 .orElseThrow();
     }
 
+    /** The service on the running node of a pod. */
+    ShardedService service(String name) {
+        return live().filter(pod -> pod.name.equals(name))
+                .flatMap(pod -> Stream.ofNullable(pod.service))
+                .findFirst()
+                .orElseThrow();
+    }
+
     private synchronized void recordDeletion(Pod pod) {
         deleted.add(pod.name);
-        for (String group : groups) {
+        List<String> all = new ArrayList<>(groups);
+        all.add(SERVICE.placementGroup());
+        IntStream.range(0, SERVICE.shards()).mapToObj(SERVICE::groupName).forEach(all::add);
+        for (String group : all) {
             if (pod.serves(group) && live().filter(each -> each.serves(group)).count() == 2) {
                 lostQuorums.add(group + " by the deletion of " + pod.name);
             }
@@ -135,6 +158,7 @@ final class StandInKubelet implements AutoCloseable {
         private final JsonNode container;
         private final PodSandbox sandbox;
         private volatile @Nullable MurmurationNode node;
+        private volatile @Nullable ShardedService service;
         private volatile @Nullable Instant deletedAt;
         private volatile boolean hasBeenReady;
         private volatile boolean ended;
@@ -192,11 +216,14 @@ final class StandInKubelet implements AutoCloseable {
             List<String> options = new ArrayList<>(dns.options());
             // Three nodes, the servers and the command's JVMs share this machine.
             options.add("-Dmurmuration.election-timeout=1s");
+            // The module murmuration-rocksdb is built after this one.
+            options.add("-Dmurmuration.entities.storage=heap");
             container.path("args").forEach(argument -> options.add(argument.asText()));
             try {
                 MurmurationNode started =
                         MurmurationNode.start(NodeConfig.load(sandbox.environment(), options.toArray(String[]::new)));
                 node = started;
+                service = started.start(SERVICE);
                 groups.forEach(group -> started.start(Group.of(group, Tally.machine())));
             } catch (NodeStartException failure) {
                 System.out.println(name + " cannot start: " + failure.getMessage());
@@ -207,6 +234,7 @@ final class StandInKubelet implements AutoCloseable {
         void stop() {
             MurmurationNode running = node;
             node = null;
+            service = null;
             hasBeenReady = false;
             if (running != null) {
                 running.close();

@@ -2,28 +2,26 @@ package com.example.inventory;
 
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
-import java.util.Collections;
-import java.util.Map;
-import java.util.TreeMap;
+import io.murmuration.sharding.ShardedGroup;
 import java.util.regex.Pattern;
 
-/**
- * The replicated state and the commands that change it. The state is immutable: a fold returns a new one.
- *
- * @param stock the units in stock, by item
- */
-public record Inventory(Map<String, Long> stock) {
+/** The replicated data, with one entity for each item, and the commands that change it. */
+public final class Inventory {
     private static final Pattern ITEM = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final long QUANTITY_MAX = 1_000_000;
 
-    public Inventory {
-        stock = Collections.unmodifiableMap(stock);
-    }
+    private Inventory() {}
 
-    /** Every command replies with the item's new stock. */
-    public sealed interface Change extends Command<Long> permits Restock, Reserve {}
+    /** The entity that is stored under an item's name. It is immutable: a fold returns a new one. */
+    public record Stock(long units) {}
+
+    /** Every command names its item, and replies with the item's new stock. */
+    public sealed interface Change extends Command<Long> permits Restock, Reserve {
+        String item();
+    }
 
     /** Adds units. */
     public record Restock(String item, long quantity) implements Change {
@@ -42,29 +40,31 @@ public record Inventory(Map<String, Long> stock) {
     /** Asks for the units of an item. */
     public record StockOf(String item) implements Query<Long> {}
 
-    /** Every node runs the same folds in the same order, so they must not read a clock or perform I/O. */
-    public static StateMachine<Inventory> machine() {
-        return StateMachine.startingFrom(new Inventory(Map.of()))
-                .on(Restock.class, (inventory, restock, meta) -> inventory.add(restock.item(), restock.quantity()))
-                .on(Reserve.class, (inventory, reserve, meta) -> inventory.add(reserve.item(), -reserve.quantity()))
-                .answering(StockOf.class, (inventory, query) -> inventory.stockOf(query.item()))
-                .rejectingOnException() // A fold that throws rejects its command, instead of stopping every node.
-                .covering(Change.class, StockOf.class);
+    /** Spreads the items over twelve shards, which run on one node and get three replicas once there are three. */
+    public static ShardedGroup<Entities<Stock>> service() {
+        return ShardedGroup.of("inventory", machine());
     }
 
-    public long stockOf(String item) {
-        return stock.getOrDefault(item, 0L);
+    /** A fold may run more than once for a command, so it must not read a clock or perform I/O. */
+    public static StateMachine<Entities<Stock>> machine() {
+        return Entities.startingFrom(new Stock(0), Change.class, Change::item)
+                .on(Restock.class, (stock, restock, meta) -> add(stock, restock.quantity()))
+                .on(Reserve.class, (stock, reserve, meta) -> reserve(stock, reserve))
+                .answering(StockOf.class, StockOf::item, (stock, query) -> stock.units())
+                .rejectingOnException() // A fold that throws fails only its own command.
+                .build(StockOf.class);
     }
 
-    private Applied<Inventory, Long> add(String item, long units) {
-        long left = stockOf(item) + units;
-        if (left < 0) {
-            return Applied.rejected(this, "Only " + stockOf(item) + " of " + item + " in stock.");
+    private static Applied<Stock, Long> reserve(Stock stock, Reserve reserve) {
+        if (reserve.quantity() > stock.units()) {
+            return Applied.rejected(stock, "Only " + stock.units() + " of " + reserve.item() + " in stock.");
         }
-        // Copying suits a small state. For many keys, use a persistent map such as PCollections' TreePMap.
-        Map<String, Long> next = new TreeMap<>(stock);
-        next.put(item, left);
-        return Applied.of(new Inventory(next), left);
+        return add(stock, -reserve.quantity());
+    }
+
+    private static Applied<Stock, Long> add(Stock stock, long units) {
+        Stock next = new Stock(stock.units() + units);
+        return Applied.of(next, next.units());
     }
 
     /** Runs in the constructors, so that an invalid command never enters the log. */

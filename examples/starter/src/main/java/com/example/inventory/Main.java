@@ -1,11 +1,10 @@
 package com.example.inventory;
 
 import com.typesafe.config.Config;
-import io.murmuration.Group;
-import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.http.HttpApi;
 import io.murmuration.http.HttpServer;
+import io.murmuration.sharding.ShardedService;
 
 /** One node of the service. It runs until SIGTERM. */
 public final class Main {
@@ -15,7 +14,7 @@ public final class Main {
     public static void main(String[] options) {
         MurmurationNode.run(options, node -> {
             // sample serve begins
-            Replica<Inventory> inventory = node.start(Group.of("inventory", Inventory.machine()));
+            ShardedService inventory = node.start(Inventory.service());
             HttpApi api = HttpApi.of(node.system(), inventory)
                     .command(Inventory.Restock.class) // POST /restock
                     .command(Inventory.Reserve.class) // POST /reserve
@@ -29,6 +28,12 @@ public final class Main {
             HttpServer server =
                     http.getString("tokens-file").isEmpty() ? api.bind(TextRoutes.of(inventory)) : api.bind();
             System.out.println("Listening on " + server.uri());
+
+            // run-cluster waits for one of these lines.
+            var unused = inventory
+                    .ready()
+                    .handle((ready, failure) -> failure == null ? "Ready" : "Not ready: " + failure.getMessage())
+                    .thenAccept(System.out::println);
         });
     }
 }

@@ -2,10 +2,13 @@ package com.example.inventory;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
-import io.murmuration.Replica;
 import io.murmuration.machine.Keys;
+import io.murmuration.sharding.Placement;
+import io.murmuration.sharding.ShardedService;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +31,7 @@ final class TextRoutes {
 
     private TextRoutes() {}
 
-    static Route of(Replica<Inventory> inventory) {
+    static Route of(ShardedService inventory) {
         Route routes =
                 Directives.extractActorSystem(system -> Directives.handle(request -> request.discardEntityBytes(system)
                         .completionStage()
@@ -38,7 +41,7 @@ final class TextRoutes {
         return Directives.withoutRequestTimeout(() -> routes);
     }
 
-    private static CompletionStage<HttpResponse> route(Replica<Inventory> inventory, HttpRequest request) {
+    private static CompletionStage<HttpResponse> route(ShardedService inventory, HttpRequest request) {
         String path = URLDecoder.decode(request.getUri().getPathString().replace("+", "%2B"), StandardCharsets.UTF_8);
         String line = request.method().value().replace("HEAD", "GET") + " " + path;
         Matcher change = CHANGE.matcher(line);
@@ -55,13 +58,25 @@ final class TextRoutes {
         }
         Matcher read = READ.matcher(line);
         if (read.matches()) {
-            String item = read.group(1);
-            return ok(inventory.read(state -> state.stockOf(item)));
+            return ok(inventory.query(new Inventory.StockOf(read.group(1))));
         }
         if (line.equals("GET /leader")) {
-            return ok(inventory.status().thenApply(status -> Objects.requireNonNullElse(status.leader(), "none")));
+            return ok(leader(inventory));
         }
         return CompletableFuture.completedFuture(text(404, ROUTES));
+    }
+
+    /** Each shard has its own leader, so this names the node that leads the most, or "none" if that is unknown. */
+    private static CompletionStage<String> leader(ShardedService inventory) {
+        return inventory
+                .admin()
+                .placement(Duration.ofSeconds(2))
+                .thenApply(placement -> placement.nodes().stream()
+                        .filter(node -> node.leaders() > 0)
+                        .max(Comparator.comparingInt(Placement.Node::leaders))
+                        .map(Placement.Node::name)
+                        .orElse("none"))
+                .exceptionally(unavailable -> "none");
     }
 
     /** Keys are stored with one character for each byte of the header, which Pekko HTTP has decoded as UTF-8. */
