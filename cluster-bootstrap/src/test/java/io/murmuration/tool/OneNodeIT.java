@@ -114,7 +114,8 @@ public final class OneNodeIT {
 
     @Test
     void growsUnderLoadWithoutFailingOrLosingACommand() {
-        ShardedService bank = start("n1");
+        // Without a bootstrap mode, the finding would remain until the first node restarts.
+        ShardedService bank = start("n1", "--bootstrap");
         assertHealthyOnOneNode();
         AtomicBoolean grown = new AtomicBoolean();
         List<CompletableFuture<Long>> callers = new ArrayList<>();
