@@ -26,7 +26,7 @@ public final class Node {
 
     /** See {@link io.murmuration.Murmuration#start}. */
     public <S> Replica<S> start(Group<S> group) {
-        return runtime.start(group, false, null, new ConcurrentHashMap<>());
+        return runtime.start(group, false, false, null, new ConcurrentHashMap<>());
     }
 
     /** See {@link io.murmuration.Murmuration#client(String, Class, Class)}. */
