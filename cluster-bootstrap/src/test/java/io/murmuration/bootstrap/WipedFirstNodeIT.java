@@ -74,9 +74,10 @@ final class WipedFirstNodeIT {
     void haltsItsSecondServiceWhenTheOthersReturn(int addresses) {
         grow(addresses);
         assertThat(add("n2")).isEqualTo(2);
-        await().atMost(LONG).untilAsserted(() -> assertThat(findings("n1"))
-                .anyMatch(each -> each.kind() == Finding.Kind.NO_REDUNDANCY
-                        && each.message().contains("bootstrap-mode = never")));
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(findings("n1"))
+                        .anyMatch(each -> each.kind() == Finding.Kind.NO_REDUNDANCY
+                                && each.message().contains("bootstrap-mode = never")));
         stop("n1", "n2", "n3");
         start("n1", "n1", "empty", addresses);
         assertThat(add("n1")).as("nothing tells this from a first start").isEqualTo(1);
@@ -126,11 +127,14 @@ final class WipedFirstNodeIT {
     }
 
     private void awaitThreeVoters() {
-        await().atMost(GROWTH).ignoreExceptions().until(() -> Stream.of("n1", "n2", "n3")
-                .flatMap(this::statuses)
-                .allMatch(each -> each.members().size() == 3
-                        && each.leader() != null
-                        && List.of(ReplicaRole.LEADER, ReplicaRole.FOLLOWER).contains(each.replicaRole())));
+        await().atMost(GROWTH)
+                .ignoreExceptions()
+                .until(() -> Stream.of("n1", "n2", "n3")
+                        .flatMap(this::statuses)
+                        .allMatch(each -> each.members().size() == 3
+                                && each.leader() != null
+                                && List.of(ReplicaRole.LEADER, ReplicaRole.FOLLOWER)
+                                        .contains(each.replicaRole())));
         await().atMost(GROWTH)
                 .until(() -> result(services.get("n2").admin().placement(LONG)).balanced());
     }

@@ -91,8 +91,8 @@ public final class OneNodeIT {
         assertHealthyOnOneNode();
         assertThat(nodes.run("n1", "shards").exits(0).out()).containsOnlyOnce("no redundancy");
         nodes.run("n1", "status --wait").exits(0);
-        CommandRun stop = nodes.run("n1", "ok-to-stop n1 --wait --discover --timeout 40s")
-                .exits(1);
+        CommandRun stop =
+                nodes.run("n1", "ok-to-stop n1 --wait --discover --timeout 40s").exits(1);
         assertThat(stop.out().lines()).hasSize(2).last().asString().contains("n1 is the only node");
         assertThat(stop.err()).doesNotContain("Waiting");
         assertThat(nodes.run("n1", "ok-to-stop n1 --json").exits(1).json().findValuesAsText("reason"))
@@ -246,9 +246,8 @@ public final class OneNodeIT {
             assertHealthyOnOneNode();
         } else {
             await().atMost(LONG)
-                    .untilAsserted(
-                            () -> assertThat(nodes.run("n1", "shards").exits(1).out())
-                                    .contains("Add a node"));
+                    .untilAsserted(() ->
+                            assertThat(nodes.run("n1", "shards").exits(1).out()).contains("Add a node"));
         }
         assertFilled(bank);
         return bank;
@@ -258,13 +257,10 @@ public final class OneNodeIT {
     private ShardedService grow() {
         ShardedService second = start("n2", "--members", ALL, NEVER);
         start("n3", "--members", ALL, NEVER);
-        await().atMost(LONG)
-                .ignoreExceptions()
-                .until(() -> isReady("n2") && isReady("n3"));
+        await().atMost(LONG).ignoreExceptions().until(() -> isReady("n2") && isReady("n3"));
 
-        JsonNode shards = nodes.run("n1", "shards --wait --json --timeout 5m")
-                .exits(0)
-                .json();
+        JsonNode shards =
+                nodes.run("n1", "shards --wait --json --timeout 5m").exits(0).json();
 
         assertThat(shards.findValues("voters")).hasSize(definition.shards()).allMatch(voters -> voters.size() == 3);
         Placement placement = result(second.admin().placement(LONG));

@@ -86,10 +86,8 @@ final class AwaitedNodesIT {
                 "-Dmurmuration.bootstrap.management=off",
                 "-Dmurmuration.http.port=0"))) {
             ShardedService service = node.start(ShardedGroup.of("counts", machine, new ShardSettings(2, 3)));
-            int port = HttpApi.of(node.system(), service)
-                    .command(Add.class)
-                    .bind()
-                    .port();
+            int port =
+                    HttpApi.of(node.system(), service).command(Add.class).bind().port();
 
             await().atMost(LONG).untilAsserted(() -> assertAwaits(service.ask(new Add("a"), TIMEOUT), missing));
             assertAwaits(service.ask("key", new Add("a"), TIMEOUT), missing);

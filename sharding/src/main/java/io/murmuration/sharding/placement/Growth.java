@@ -62,7 +62,8 @@ public final class Growth {
     static boolean isOnOneNode(PlacementMap map) {
         List<String> first = map.shard(PlacementMap.PLACEMENT).voters();
         return first.size() == 1
-                && map.shards().values().stream().allMatch(shard -> shard.voters().equals(first))
+                && map.shards().values().stream()
+                        .allMatch(shard -> shard.voters().equals(first))
                 && map.nodes().values().stream().noneMatch(node -> node.hosts() && !first.contains(node.name()));
     }
 

@@ -111,7 +111,9 @@ final class SimulatedServiceTest {
         ShardedGroup<Long> payments = payments((sum, receive, meta) -> Applied.of(sum + 1));
         SimulatedCluster<Long> service = SimulatedCluster.of(payments.startingOnOneNode())
                 .lasting(SHORT)
-                .atEnd("money is conserved", sums -> sums.stream().mapToLong(sum -> sum).sum() == 0);
+                .atEnd(
+                        "money is conserved",
+                        sums -> sums.stream().mapToLong(sum -> sum).sum() == 0);
         Workload pays = (random, caller) -> new Pay("k" + random.nextInt(8), "k" + random.nextInt(8));
 
         for (long seed = 1; seed <= Long.getLong("seeds", 2); seed++) {

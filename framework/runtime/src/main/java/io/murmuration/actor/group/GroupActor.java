@@ -249,12 +249,14 @@ public final class GroupActor implements ReplicaLifecycle.Host {
 
     @Override
     public boolean hasExplicitBootstrapMode() {
-        return RenamedKey.BOOTSTRAP_MODE.isSet(context.actor().getSystem().settings().config());
+        return RenamedKey.BOOTSTRAP_MODE.isSet(
+                context.actor().getSystem().settings().config());
     }
 
     @Override
     public void reportRisk(@Nullable String risk) {
-        RedundancyReports.of(context.actor().getSystem()).setRisk(context.group().name(), risk);
+        RedundancyReports.of(context.actor().getSystem())
+                .setRisk(context.group().name(), risk);
     }
 
     @Override

@@ -27,8 +27,7 @@ class ReplicaLifecycleTest {
 
     private ReplicaLifecycle started(@Nullable Supplier<Collection<String>> contacts) {
         ReplicaLifecycle lifecycle = new ReplicaLifecycle(
-                new StartMode(false, false, false, false, contacts),
-                recording(ReplicaLifecycle.Host.class));
+                new StartMode(false, false, false, false, contacts), recording(ReplicaLifecycle.Host.class));
         lifecycle.start();
         return lifecycle;
     }
