@@ -92,6 +92,9 @@ final class OverloadMutants {
                 Mutant.of("reads stay in order while callers leave", SOURCE, "each runs as its caller gives up")
                         .patch("actor/gateway/ReadQueue.java", "now - newestFirstUntil < 0", "false")
                         .caughtByUnitTest(TURNS + "queriesAreAnsweredWhileTheirCallersKeepLeaving"),
+                Mutant.of("commands keep the time of their arrival", SOURCE, "a lease ends when it is granted")
+                        .patch("core/log/Proposals.java", "batchAt - copy.arrival.nanos()", "0")
+                        .caughtByUnitTest(TURNS + "aWaitInTheQueueDoesNotUseUpTheDelayOfATimer"),
                 Mutant.of("timer overtakes an earlier command", SOURCE, "a confirmation in time finds its hold expired")
                         .patch("core/log/Proposals.java", "now - copy.queuedAt <= waited", "false")
                         .caughtByUnitTest(TURNS + "aTimerDoesNotOvertakeAnEarlierCommand"),

@@ -148,6 +148,7 @@ final class BatchGate {
 
     private Permit permit(int entries, @Nullable DiskShortage dryRunUnder, long now) {
         window.began(now);
+        proposals.beginBatch(now);
         permittedAt = now;
         return new Permit(entries, dryRunUnder);
     }

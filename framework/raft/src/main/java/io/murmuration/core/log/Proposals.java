@@ -43,6 +43,13 @@ final class Proposals {
     static final long QUEUE_BYTES_MAX = 16L << 20;
     /** The maximum number of remembered runs from past leaderships. An evicted run's outcome stays unknown. */
     static final int DOUBTS_MAX = 1_024;
+    /**
+     * How much older than its batch a timestamp may be. A longer wait would use up the delays of the timers that the
+     * command schedules. The log would also take a long step back after an entry that has passed the queue, mistake
+     * that for a change of the clock, and count the time twice.
+     */
+    private static final long STAMP_AGE_NANOS_MAX = 1_000_000_000;
+
     /** What an entry costs beyond its payload, as {@link Entry#size} counts. */
     private static final long ENTRY_BYTES = 32;
     /** The size that an {@link Open} counts against the limits. */
@@ -68,6 +75,7 @@ final class Proposals {
     private Kind lastTaken = Kind.CALLER;
     private long queueBytes;
     private boolean flushAsked;
+    private long batchAt;
 
     /** Payloads {@code from} to {@code until} of a copy, appended consecutively in one term from {@code first} on. */
     private record Run(QueuedMessage copy, int from, int until, EntryId first) {
@@ -194,7 +202,7 @@ final class Proposals {
 
     /** Queues an entry of the Machine before all others. No dry run may be in flight. */
     void addFirst(Payload payload, Moment at) {
-        Moment stamp = queue.isEmpty() ? at : queue.element().stamp;
+        Moment stamp = queue.isEmpty() ? at : queue.element().arrival;
         QueuedMessage copy = new QueuedMessage(Kind.OWN, "", MACHINE, 0, stamp, List.of(), List.of(payload));
         queue.addFirst(copy);
         count(Kind.OWN, payload, 1);
@@ -231,12 +239,7 @@ final class Proposals {
         long waited = waitedNanos(lastTaken, now);
         queue.removeIf(copy -> (copy.kind == lastTaken || (copy.kind == Kind.OWN && now - copy.queuedAt <= waited))
                 && overtaken.add(copy));
-        // The log would take a long step back in time for a change of the clock, and count that time twice.
-        for (QueuedMessage copy : overtaken) {
-            Moment latest = queue.isEmpty() ? copy.stamp : queue.getLast().stamp;
-            copy.stamp = latest.nanos() - copy.stamp.nanos() > 0 ? latest : copy.stamp;
-            queue.add(copy);
-        }
+        queue.addAll(overtaken);
     }
 
     /** How long the oldest entry has been in the queue, or 0. */
@@ -319,6 +322,15 @@ final class Proposals {
         }
     }
 
+    /** Fixes the timestamps of the next batch, which must be the same in its dry run and in the log. */
+    void beginBatch(long now) {
+        batchAt = now;
+    }
+
+    private long millisOf(QueuedMessage copy) {
+        return copy.arrival.millis() + Math.max(0, batchAt - copy.arrival.nanos() - STAMP_AGE_NANOS_MAX) / 1_000_000;
+    }
+
     /** Returns what {@link #take} would, and leaves it in the queue. */
     List<Entry> peek(long lastIndex, long term, long bytesMax, int countMax) {
         List<Entry> batch = new ArrayList<>();
@@ -329,7 +341,7 @@ final class Proposals {
                 if (batch.size() == countMax || (!batch.isEmpty() && bytes > bytesMax)) {
                     return batch;
                 }
-                batch.add(new Entry(new EntryId(lastIndex + batch.size() + 1, term), copy.stamp.millis(), payload));
+                batch.add(new Entry(new EntryId(lastIndex + batch.size() + 1, term), millisOf(copy), payload));
             }
         }
         return batch;
@@ -348,7 +360,7 @@ final class Proposals {
                 long size = ENTRY_BYTES + payload.size();
                 full = batch.size() == countMax || (!batch.isEmpty() && bytes + size > bytesMax);
                 if (!full) {
-                    batch.add(new Entry(new EntryId(lastIndex + batch.size() + 1, term), copy.stamp.millis(), payload));
+                    batch.add(new Entry(new EntryId(lastIndex + batch.size() + 1, term), millisOf(copy), payload));
                     bytes += size;
                     copy.taken++;
                     count(copy.kind, payload, -1);

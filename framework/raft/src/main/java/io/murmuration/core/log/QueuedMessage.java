@@ -44,8 +44,7 @@ final class QueuedMessage {
     final List<Long> sequences;
     final List<Payload> payloads;
 
-    /** The timestamp of its entries: when it has arrived, or the last message that has overtaken it. */
-    Moment stamp;
+    final Moment arrival;
 
     int taken;
     /** How many of its payloads are known to be committed. */
@@ -74,7 +73,7 @@ final class QueuedMessage {
         this.gatewayId = gatewayId;
         this.batch = batch;
         this.kind = kind;
-        this.stamp = at;
+        this.arrival = at;
         this.queuedAt = at.nanos();
         this.sequences = sequences;
         this.payloads = payloads;

@@ -193,6 +193,21 @@ class PendingDryRunTest {
         assertThat(lone.last().index()).isEqualTo(1);
     }
 
+    /** The log takes a step back of more than 10 s for a change of the clock, and counts that time again. */
+    @Test
+    void anEntryThatPassesALongQueueDoesNotMakeTheLogCountTimeTwice() {
+        proposed(1);
+        long now = 30_000_000_000L;
+        DryRun again = one(log.wake(now), Effect.RunDry.class).request();
+        log.dryRunEnded(again.result(1, Map.of()), now + 5_000_000_000L);
+
+        assertThat(log.entry(2).payload()).isEqualTo(new Payload.NoOp());
+        assertThat(log.entry(2).timeMillis() - log.entry(3).timeMillis()).isEqualTo(1_000);
+        assertThat(log.entry(3))
+                .as("the entry of a slow dry run")
+                .isEqualTo(again.entries().get(0));
+    }
+
     @Test
     void aDryRunIsNotOvertakenWhileTheMachineIsBusy() {
         proposed(1);

@@ -47,6 +47,8 @@ final class CostlyMachine {
     /** Schedules so many costly timers for the same moment. */
     record Wave(int id, int timers) implements Change {}
 
+    record Lease(int id, Duration delay) implements Change {}
+
     record Show(String key) implements Query<Chain> {}
 
     /** By round: when it was first folded. */
@@ -72,6 +74,7 @@ final class CostlyMachine {
                             Tick.class,
                             (chain, tick, meta) -> tick(chain, tick, meta).emit("sent", new Sent(tick.round())))
                     .on(Wave.class, this::wave)
+                    .on(Lease.class, CostlyMachine::lease)
                     .on(Sent.class, this::receive)
                     .answering(Show.class, Show::key, this::show)
                     .emitting(Sent.class)
@@ -81,6 +84,7 @@ final class CostlyMachine {
                 .on(Work.class, this::work)
                 .on(Tick.class, this::tick)
                 .on(Wave.class, this::wave)
+                .on(Lease.class, CostlyMachine::lease)
                 .on(Sent.class, this::receive)
                 .answering(Show.class, this::show);
         return (kind == Kind.PLAIN ? builder : builder.rejectingOnException()).covering(Change.class);
@@ -111,6 +115,10 @@ final class CostlyMachine {
             result = result.schedule("wave" + timer, TIMER, new Wave(wave.id(), 0));
         }
         return result;
+    }
+
+    private static Applied<Chain, Void> lease(Chain chain, Lease lease, Meta meta) {
+        return Applied.of(chain).schedule("lease", lease.delay(), new Wave(lease.id(), 0));
     }
 
     private Chain show(Chain chain, Show show) {

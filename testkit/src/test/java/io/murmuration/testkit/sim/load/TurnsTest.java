@@ -198,6 +198,19 @@ final class TurnsTest {
     }
 
     @Test
+    void aWaitInTheQueueDoesNotUseUpTheDelayOfATimer() {
+        OpenCallers callers = callersOfTheLeader(Kind.ENTITIES, 50 * MILLI);
+        callers.timeouts = List.of(MINUTE);
+        callers.arrive(160, 0);
+        cluster.await(cluster.client(cluster.leader()).ask(new CostlyMachine.Lease(0, Duration.ofSeconds(5)), MINUTE));
+
+        cluster.run(3_500 * MILLI);
+        assertThat(cluster.leader().machine().managed().timers()).hasSize(1);
+        cluster.run(2 * SECOND);
+        assertThat(cluster.leader().machine().managed().timers()).isEmpty();
+    }
+
+    @Test
     void slowQueriesDoNotWaitForCommandsThatNeverCome() {
         callersOfTheLeader(Kind.ENTITIES, MILLI);
         AtomicInteger queries = keepQuerying(2, 105 * MILLI);
