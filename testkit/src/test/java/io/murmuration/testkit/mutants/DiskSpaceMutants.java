@@ -67,6 +67,10 @@ final class DiskSpaceMutants {
                         .caughtByUnitTest(VOLUME + "aRefillThatDoesNotFitLeavesRoomForTheJournal"),
                 Mutant.of("disk reserve is taken by a refill", SOURCE, "all groups of the node stop")
                         .patch("actor/driver/SnapshotsDriver.java", "isFilledBy(effect.end())", "isFilledBy(0)")
-                        .caughtByUnitTest(VOLUME + "aRefillThatDoesNotFitLeavesRoomForTheJournal"));
+                        .caughtByUnitTest(VOLUME + "aRefillThatDoesNotFitLeavesRoomForTheJournal"),
+                Mutant.of("disk reserve is taken by a new replica", SOURCE, "replacing a dead node stops all writes")
+                        .patch("actor/driver/SnapshotsDriver.java", "host.isPlaced() && !votes", "false")
+                        .caughtByUnitTest(
+                                TESTS + "sim.flow.NewReplicaTest#aNewReplicaWaitsForSpaceInsteadOfTakingTheReserve"));
     }
 }

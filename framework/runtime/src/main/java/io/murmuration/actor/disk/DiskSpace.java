@@ -76,6 +76,7 @@ public final class DiskSpace {
     private volatile Volume tables = new Volume(0, 0);
     private volatile long logBytesMax = Long.MAX_VALUE;
     private volatile long exemptBytes;
+    private volatile long tablesReserveBytes;
     private volatile long snapshotNanos;
 
     /** @param fixedReserveBytes the reserve, or 0 to derive it from the data */
@@ -164,8 +165,10 @@ public final class DiskSpace {
                     overdraftBytes = volume.freeBytes() - volume.marginBytes() / 2;
                 }
                 case SNAPSHOTS -> exemptBytes = volume.marginBytes() / 4 / replicas;
-                case TABLES ->
+                case TABLES -> {
                     refill = fixedReserveBytes == 0 ? claimed(Use.TABLES).max().orElse(0) : 0;
+                    tablesReserveBytes = 2 * marginOf(volume) + needed;
+                }
             }
             StatusPart.Disk own =
                     judge(volume, needed, refill, volume.totalBytes() == snapshots.totalBytes() ? taken : 0);
@@ -213,8 +216,12 @@ public final class DiskSpace {
         };
     }
 
+    private long marginOf(Volume volume) {
+        return fixedReserveBytes == 0 ? volume.marginBytes() : fixedReserveBytes / 2;
+    }
+
     private StatusPart.Disk judge(Volume volume, long needed, long refillBytes, long takenBySaves) {
-        long margin = fixedReserveBytes == 0 ? volume.marginBytes() : fixedReserveBytes / 2;
+        long margin = marginOf(volume);
         long reserve = needed + 2 * margin;
         // Snapshots use the reserve as intended, unless they take the last margin.
         long free = volume.freeBytes() + (volume.freeBytes() < margin ? 0 : takenBySaves);
@@ -332,6 +339,16 @@ public final class DiskSpace {
     /** Each futile download would exhaust this node's disk again. */
     public synchronized boolean mayDownload(String group, long bytes) {
         return postponed.computeIfPresent(group, (name, last) -> bytes < last.downloadedBytes() ? null : last) == null;
+    }
+
+    /** Whether a further table is about to take the reserve, which that table will also raise. */
+    public boolean losesReserveTo(long downloadedBytes, long freeBefore) {
+        Volume volume = tables;
+        long stored = Math.max(0, Math.min(downloadedBytes, freeBefore - volume.freeBytes()));
+        long raise = fixedReserveBytes == 0 ? Math.min(stored, TABLE_REWRITE_BYTES_MAX) : 0;
+        return volume.totalBytes() > 0
+                && !isExempt(downloadedBytes)
+                && volume.freeBytes() < tablesReserveBytes + raise + marginOf(volume) / 2;
     }
 
     /** Whether the download of a table is about to take the journal's last space. */

@@ -73,6 +73,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     private boolean tablesOnDisk;
     private DiskSpace.@Nullable Claim nextSnapshot;
     private long freeBeforeDownload;
+    private boolean votes;
 
     /** The step for which a snapshot was requested last. */
     private @Nullable PurgeStep requestedFor;
@@ -217,6 +218,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
         } else if (message instanceof SnapshotsMessage.Seed m) {
             return core.seed(m.index(), m.others(), now);
         } else if (message instanceof SnapshotsMessage.MembersAre m) {
+            votes = m.members().votes(replica.self());
             return core.membersAre(m.members(), now);
         } else if (message instanceof SnapshotsMessage.Requested) {
             return core.requested();
@@ -436,12 +438,21 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
 
     @Override
     public void importChunk(Effect.Import effect) {
-        if (tablesOnDisk && nextSnapshot != null && nextSnapshot.space().isFilledBy(effect.end())) {
+        if (tablesOnDisk && nextSnapshot != null && lacksRoom(nextSnapshot.space(), effect)) {
             nextSnapshot.space().postponeDownload(replica.group(), effect.end(), freeBeforeDownload);
             // A failed write of the journal would stop every group of the node.
             throw TableFailed.disk("No space left on device for the rest of a download", null);
         }
         tables().write(effect);
+    }
+
+    /**
+     * A quorum may need a voter's refill at any price. A replica that a service adds by itself must leave the reserve,
+     * or replacing a dead node could make the remaining ones refuse the commands of all shards.
+     */
+    private boolean lacksRoom(DiskSpace space, Effect.Import effect) {
+        boolean added = host.isPlaced() && !votes && core.newest() == null;
+        return space.isFilledBy(effect.end()) || (added && space.losesReserveTo(effect.end(), freeBeforeDownload));
     }
 
     @Override

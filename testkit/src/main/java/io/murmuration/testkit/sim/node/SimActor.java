@@ -34,6 +34,11 @@ class SimActor implements ReplicaHost {
     }
 
     @Override
+    public boolean isPlaced() {
+        return node.isPlaced();
+    }
+
+    @Override
     public void startTimer(long deadline) {
         node.arm(kind, deadline);
     }

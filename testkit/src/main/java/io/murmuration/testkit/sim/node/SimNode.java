@@ -319,6 +319,10 @@ public final class SimNode {
         startup = next;
     }
 
+    boolean isPlaced() {
+        return lifecycle != null && lifecycle.isPlaced();
+    }
+
     /** The feature level that this node knows to be active. */
     int activeLevel() {
         return lifecycle == null ? FeatureLevel.BASE : lifecycle.featureLevel();
