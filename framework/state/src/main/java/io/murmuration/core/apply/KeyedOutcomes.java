@@ -27,15 +27,15 @@ final class KeyedOutcomes {
             return;
         }
         for (String key : keyed.retained()) {
-            state.managed()
-                    .keys
-                    .add(new ManagedState.Key(
-                            key,
-                            keyed.fingerprint(),
-                            next.index(),
-                            next.time().elapsedMillis(),
-                            reply,
-                            logged == null ? contents(keyed) : logged.contents()));
+            ManagedState.Key used = new ManagedState.Key(
+                    key,
+                    keyed.fingerprint(),
+                    next.index(),
+                    next.time().elapsedMillis(),
+                    reply,
+                    logged == null ? contents(keyed) : logged.contents());
+            boolean bulk = state.rules().omitsBulkReplies() && key.startsWith(IdempotencyKeys.BULK_PREFIX);
+            state.managed().keys.add(bulk ? IdempotencyKeys.withoutReply(used) : used);
         }
     }
 

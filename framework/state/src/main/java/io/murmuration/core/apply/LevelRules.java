@@ -106,6 +106,11 @@ public record LevelRules(int level, boolean standalone) {
         return level >= FeatureLevel.BOUNDED_REPLIES;
     }
 
+    /** Whether the keys of an operator's bulk commands are stored without their replies. */
+    boolean omitsBulkReplies() {
+        return level >= FeatureLevel.BOUNDED_REPLIES;
+    }
+
     /** Whether the refusal of a new idempotency key tells when the oldest one expires. */
     public boolean statesKeyExpiry() {
         return level >= FeatureLevel.BOUNDED_REPLIES;

@@ -20,6 +20,12 @@ public interface IdempotencyKeys {
 
     int REPLY_OVERHEAD = 48;
 
+    /**
+     * Begins the keys of {@code murmuration send}, which are stored as if their replies had been evicted. A bulk of
+     * replies that hardly any retry needs would displace those of callers. Replay depends on it.
+     */
+    String BULK_PREFIX = "murmuration-send:";
+
     static int sizeOf(String key) {
         return KEY_OVERHEAD + key.length();
     }
