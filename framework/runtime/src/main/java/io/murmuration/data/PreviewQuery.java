@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.murmuration.codec.ValueJson;
 import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.Change;
 import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.leader.ReplyCheck;
 import io.murmuration.core.apply.rows.RowInput;
 import io.murmuration.core.apply.rows.RowOutput;
 import io.murmuration.core.apply.tables.ReplyLimits;
@@ -39,9 +41,10 @@ public record PreviewQuery(Encoded command, String caller, long millis) implemen
     public byte[] answer(AppliedState<?> state, Codec codec, int bytesMax) {
         ObjectNode outcome;
         try {
-            Applied<?, ?> result = state.evaluator().preview(command, caller, millis);
-            outcome =
-                    result.reason() != null ? rejected(result.reason()) : applied(result.reply(), ValueJson.of(codec));
+            Change change = state.evaluator().preview(command, caller, millis);
+            Applied<?, ?> result = change.fold().result();
+            String reason = result.reason() != null ? result.reason() : ReplyCheck.whyRefused(state, change);
+            outcome = reason != null ? rejected(reason) : applied(result.reply(), ValueJson.of(codec));
         } catch (FoldFailed failure) {
             outcome = rejected(failure.problem());
         }

@@ -144,11 +144,11 @@ public final class Evaluator<S> {
 
     /**
      * Returns what a caller's command would do to a state of entities as the next entry, without the leader's
-     * admission.
+     * admission. The change lacks its edits, and must not be applied.
      *
      * @throws FoldFailed if it cannot be decoded, or its fold throws
      */
-    public Applied<S, ?> preview(Encoded encoded, String caller, long millis) {
+    public Change preview(Encoded encoded, String caller, long millis) {
         LogTime now = state.time().at(millis);
         Meta meta = new Meta(
                 state.applied().index() + 1,
@@ -168,7 +168,19 @@ public final class Evaluator<S> {
                 .guardedBy(new RowTable.Guard(key -> {}, relation -> {}, warning -> {}));
         try {
             S before = table.placedIn(hasMutableWrappers(shared) ? withCopiedWrappers(shared) : shared);
-            return machine.spi().unobserved().apply(before, command, meta);
+            Applied<S, ?> result = machine.spi().unobserved().apply(before, command, meta);
+            Object after = Objects.requireNonNull(result.state());
+            return new Change(
+                    meta,
+                    encoded,
+                    after,
+                    List.of(),
+                    replies.outcome(command, result, null),
+                    ManagedTables.prepare(result.actions(), List.of(), codec, null, null),
+                    new Change.Decoded(command, result, RowTable.of(after)),
+                    null,
+                    0,
+                    null);
         } catch (Throwable thrown) {
             throw failure(command, meta, thrown);
         }

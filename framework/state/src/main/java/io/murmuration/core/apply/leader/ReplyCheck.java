@@ -13,21 +13,28 @@ import org.jspecify.annotations.Nullable;
  * Refuses a caller's command whose reply is too large to send. It would take effect, and its caller would lose what the
  * reply holds, such as claimed jobs.
  */
-record ReplyCheck(AppliedState<?> state, SentCommands sent) {
+public record ReplyCheck(AppliedState<?> state, SentCommands sent) {
     @Nullable
     Refusal check(PreparedEntry next, Change change) {
+        String why = whyRefused(state, change);
+        if (why == null || Origin.of(next, sent, state.blueprint().codec()) != Origin.CALLER) {
+            return null;
+        }
+        String command = change.fold().command().getClass().getName();
+        return new Refusal(FailureCause.REPLY_TOO_LARGE, why, command, Refusals.ofSize(why), "");
+    }
+
+    /** Says why a caller's command with this change is refused, or returns null. */
+    public static @Nullable String whyRefused(AppliedState<?> state, Change change) {
         String oversized = change.oversizedReply();
         if (oversized == null
                 || !state.rules().boundsReplies()
                 || !state.logsResults()
-                || repliesWithEntity(change)
-                || Origin.of(next, sent, state.blueprint().codec()) != Origin.CALLER) {
+                || repliesWithEntity(change)) {
             return null;
         }
-        String why = RefusalCause.REPLY_TOO_LARGE.reason(
+        return RefusalCause.REPLY_TOO_LARGE.reason(
                 "The command was not applied, because its caller would not get the reply. " + oversized);
-        String command = change.fold().command().getClass().getName();
-        return new Refusal(FailureCause.REPLY_TOO_LARGE, why, command, Refusals.ofSize(why), "");
     }
 
     /** Such a reply loses nothing, and a refusal would block every command of an entity that has grown. */
