@@ -122,6 +122,7 @@ class ShardGroupsTest implements ShardClients {
         get(pause.pause(id, hour, TIMEOUT));
         get(ask(0, new Transfer(from, up, 5), TIMEOUT));
         awaitFailing(0, "paused deliveries for a backup");
+        awaitFailing(0, "Discarding it would lose the command");
         awaitBalance(1, up, 110);
         assertThat(get(pause.resume(id, TIMEOUT))).isEmpty();
         awaitBalance(1, up, 115);

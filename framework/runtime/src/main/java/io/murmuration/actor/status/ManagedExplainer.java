@@ -231,7 +231,7 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         if (effect.resultWaits()) {
             return "It completes by itself when that cause has ended. Discarding it would lose its result.";
         }
-        if (effect.attempts() > 0 && effect.type().contains("Envelope<")) {
+        if (effect.attempts() > 0 && effect.relayed()) {
             return "It is a command for another shard, and is delivered by itself once that shard accepts it, as after"
                     + " a backup or a restart. Discarding it would lose the command. Only if it can never be applied,"
                     + " run " + Remedy.discardEffect(effect.id()) + ".";

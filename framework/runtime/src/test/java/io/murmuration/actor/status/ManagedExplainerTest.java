@@ -198,12 +198,20 @@ final class ManagedExplainerTest {
 
     @Test
     void advisesToWaitForACommandToAnotherShard() {
-        failing = new ManagedView.Failing("a", "Envelope<Credit>", new UUID(1, 2), 7, "paused", false);
+        failing = new ManagedView.Failing("a", "Envelope<Credit>", new UUID(1, 2), 7, "paused", false, true, List.of());
         stuckMillis = HOUR;
 
         assertThat(only(Kind.EFFECT_FAILING))
                 .contains("is delivered by itself", "would lose the command")
                 .doesNotContain("Repair");
+    }
+
+    @Test
+    void anEffectOfTheApplicationIsNoCommandToAnotherShardWhateverItsName() {
+        failing = new ManagedView.Failing("a", "x.MailEnvelope<Bill>", new UUID(1, 2), 7, "refused", false);
+        stuckMillis = HOUR;
+
+        assertThat(only(Kind.EFFECT_FAILING)).contains("Repair its receiver");
     }
 
     @Test

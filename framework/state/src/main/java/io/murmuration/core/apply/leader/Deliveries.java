@@ -188,6 +188,12 @@ final class Deliveries {
                     attempt, state.blueprint().id(), Objects.requireNonNull(effect), attempts, fill, error, performed);
         }
 
+        /** Unlike {@link #receiver}, this also recognizes one that cannot be decoded. */
+        private boolean isRelayed() {
+            return state.blueprint().machine().commands().stream()
+                    .anyMatch(command -> Relayed.class.isAssignableFrom(command) && type.startsWith(command.getName()));
+        }
+
         ManagedView.Failing failing() {
             String other = behind.found();
             return new ManagedView.Failing(
@@ -197,6 +203,7 @@ final class Deliveries {
                     attempts,
                     error,
                     resultWaits,
+                    isRelayed(),
                     other == null ? List.of() : List.of(partition, other));
         }
     }

@@ -193,6 +193,7 @@ public record ManagedView(
      * @param key the name of its key, which is the application's text
      * @param error the last failure, as a clause that may contain the application's text
      * @param resultWaits whether its handler has succeeded, and the group cannot take the result yet
+     * @param relayed whether it is a command for another shard
      * @param partitions its partition and another whose effect waits behind it, or empty if none is known
      */
     public record Failing(
@@ -202,10 +203,11 @@ public record ManagedView(
             int attempts,
             String error,
             boolean resultWaits,
+            boolean relayed,
             List<String> partitions) {
-        /** An effect that holds up no other partition. */
+        /** An effect for a handler that holds up no other partition. */
         public Failing(String key, String type, UUID id, int attempts, String error, boolean resultWaits) {
-            this(key, type, id, attempts, error, resultWaits, List.of());
+            this(key, type, id, attempts, error, resultWaits, false, List.of());
         }
     }
 }
