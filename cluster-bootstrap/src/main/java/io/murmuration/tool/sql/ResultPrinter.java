@@ -27,6 +27,9 @@ public final class ResultPrinter {
     /** The widths of a table's columns are those of so many rows. */
     private static final int ROWS_MEASURED = 1_000;
 
+    /** A pipe takes a write of up to 4,096 bytes whole or not at all. */
+    private static final int PIECE_CHARS = 1_000;
+
     /** Control characters other than tabs and line ends, and those that reverse the direction of text. */
     private static final Pattern CONTROLS =
             Pattern.compile("[\\p{Cc}\\u202a-\\u202e\\u2066-\\u2069&&[^\\t\\r\\n]]|\\r(?!\\n)");
@@ -45,6 +48,7 @@ public final class ResultPrinter {
     private final Format format;
     private final boolean keepsFormulas;
     private final PrintWriter out;
+    private final StringBuilder unwritten = new StringBuilder();
     private long changed;
 
     public ResultPrinter(Format format, boolean keepsFormulas, PrintWriter out) {
@@ -70,7 +74,7 @@ public final class ResultPrinter {
         List<List<String>> measured = new ArrayList<>(List.of(names));
         int[] widths = new int[names.size()];
         if (format == Format.CSV) {
-            out.print(names.stream()
+            write(names.stream()
                     .map(name -> cellOf(TextNode.valueOf(name)))
                     .collect(Collectors.joining(",", "", "\n")));
         }
@@ -85,18 +89,37 @@ public final class ResultPrinter {
                     measured.add(row.stream()
                             .map(value -> value.isNull() ? "NULL" : ResultValues.textOf(value))
                             .toList());
-                case CSV -> out.print(row.stream().map(this::cellOf).collect(Collectors.joining(",", "", "\n")));
-                case JSONL -> out.print(objectOf(names, row) + "\n");
-                case JSON -> out.print((count == 0 ? "{\"rows\":[\n" : ",\n") + objectOf(names, row));
+                case CSV -> write(row.stream().map(this::cellOf).collect(Collectors.joining(",", "", "\n")));
+                case JSONL -> write(objectOf(names, row) + "\n");
+                case JSON -> write((count == 0 ? "{\"rows\":[\n" : ",\n") + objectOf(names, row));
             }
             if (++count % ROWS_MEASURED == 0) {
                 flush(measured, widths);
             }
         }
         if (format == Format.JSON) {
-            out.print(count == 0 ? "{\"rows\":[]}\n" : "\n]}\n");
+            write(count == 0 ? "{\"rows\":[]}\n" : "\n]}\n");
         }
         flush(measured, widths);
+        out.print(unwritten);
+        requireWritten();
+    }
+
+    /**
+     * Writes pieces that never end with a line break. Only the complete output ends with one, so its reader can tell if
+     * this process has failed or was killed.
+     */
+    private void write(CharSequence text) {
+        unwritten.append(text);
+        int from = 0;
+        for (int to = PIECE_CHARS; to < unwritten.length(); to++) {
+            if (unwritten.charAt(to - 1) != '\n') {
+                out.append(unwritten, from, to).flush();
+                from = to;
+                to += PIECE_CHARS;
+            }
+        }
+        unwritten.delete(0, from);
     }
 
     private void flush(List<List<String>> lines, int[] widths) {
@@ -116,10 +139,14 @@ public final class ResultPrinter {
                                                             - line.get(at).length()
                                                             + 2));
                 }
-                out.print(text);
+                write(text);
             }
         }
         lines.clear();
+        requireWritten();
+    }
+
+    private void requireWritten() {
         if (out.checkError()) {
             throw CommandException.problem(
                     "output", "The output is incomplete, because its reader has ended or its disk is full.");
