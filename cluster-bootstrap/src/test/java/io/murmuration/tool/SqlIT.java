@@ -11,6 +11,8 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.Table;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -270,6 +273,42 @@ final class SqlIT {
         assertThat(Files.readAllLines(root.resolve("same")))
                 .filteredOn(line -> line.contains("\"reply\":true"))
                 .hasSize(2);
+    }
+
+    @Test
+    void aHeldTimerIsNotShownAsScheduled() {
+        nodes.run("n1", "hold timers --confirm things").exits(0);
+        try {
+            assertThat(nodes.run("n1", "sql --format=csv", "select distinct state from _timers")
+                            .exits(0)
+                            .out())
+                    .isEqualTo("\"state\"\n\"held\"\n");
+        } finally {
+            nodes.run("n1", "release timers --confirm things").exits(0);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jsonl", "csv"})
+    void onlyTheCompleteOutputEndsWithALineBreak(String format) {
+        List<String> written = new ArrayList<>();
+        StringWriter out = new StringWriter() {
+            @Override
+            public void flush() {
+                written.add(toString());
+            }
+        };
+
+        int code = MurmurationCommand.line()
+                .setOut(new PrintWriter(out))
+                .execute("sql", copy.toString(), "select range % 10 as n from range(2500)", "--format=" + format);
+
+        assertThat(code).isZero();
+        assertThat(out.toString()).endsWith("\n").hasLineCount(format.equals("csv") ? 2_501 : 2_500);
+        assertThat(written)
+                .filteredOn(part -> !part.equals(out.toString()))
+                .isNotEmpty()
+                .noneMatch(part -> part.endsWith("\n"));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.murmuration.tool.data;
 
+import io.murmuration.core.apply.leader.TimerHold;
 import io.murmuration.core.apply.rows.RowFormat;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
@@ -11,12 +12,15 @@ import io.murmuration.data.BackupOutline;
 import io.murmuration.data.BackupRows;
 import io.murmuration.data.archive.StandIn;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.Relayed;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.shard.Mail;
 import io.murmuration.sharding.shard.ShardState;
 import io.murmuration.tool.backup.BackupSource;
@@ -55,6 +59,7 @@ final class BackupTables implements Closeable {
     private static final String FIRST_KIND = "entities";
     private static final String TIMERS = "_timers";
     private static final String EFFECTS = "_effects";
+    private static final Pattern SHARD = Pattern.compile(".*-([0-9]{1,4})-of-([0-9]{1,5})" + Partitions.SUFFIX);
 
     /** Any layout will do to read envelopes, and a backup may be that of one shard. */
     private static final Layout ONE_SHARD = new Layout("any", 1, 1, Partitions.NONE);
@@ -172,11 +177,23 @@ final class BackupTables implements Closeable {
     private void requirePartition() {
         String partition = selection.partition();
         if (partition != null && !partitions.isDeclared()) {
-            throw CommandException.unusable(
-                    "The data does not say how it is partitioned. If its machine has partitions, pass --definition.");
+            throw CommandException.unusable((application != null
+                            ? "The machine of --definition has no partitions."
+                            : "The data has no partitions, or only --definition can tell how it is partitioned.")
+                    + " Leave out --partition, and select the keys in the query, as in where _key like 'acme/%'.");
         } else if (partition != null && !partitions.ofKey(partition).equals(partition)) {
             throw CommandException.unusable(
                     "--partition contains '" + partitions.separator() + "'. Pass only the text before that separator.");
+        }
+        String first = backup.shards().get(0).info().group();
+        Matcher name = SHARD.matcher(first);
+        if (partition != null && backup.shards().size() == 1 && name.matches()) {
+            ShardSettings shards = ShardSettings.ofShards(Integer.parseInt(name.group(2)));
+            int shard = ShardedGroup.of("any", StandIn.machine(), shards).shardOf(partition);
+            if (shard != Integer.parseInt(name.group(1))) {
+                throw CommandException.unusable("The partition is in shard " + shard + ", but the source is only "
+                        + first + ". Use that shard or the whole service.");
+            }
         }
     }
 
@@ -225,8 +242,7 @@ final class BackupTables implements Closeable {
 
     private void read(int shard, StoredTypes types) throws IOException {
         BackupSource source = backup.shards().get(shard);
-        Matcher number = Pattern.compile(".*-([0-9]{1,4})-of-[0-9]+" + Partitions.SUFFIX)
-                .matcher(source.info().group());
+        Matcher number = SHARD.matcher(source.info().group());
         Shard reader = new Shard(
                 number.matches() ? Integer.parseInt(number.group(1)) : shard,
                 outlines.get(shard).head(),
@@ -384,12 +400,21 @@ final class BackupTables implements Closeable {
             cells.put("wall_clock", timer.isOnClock());
             if (timer.hold() instanceof ManagedState.SetAside aside) {
                 cells.putAll(Map.of("state", "set aside", "reason", aside.why()));
+            } else if (isHeld(timer)) {
+                cells.put("state", "held");
             } else if (timer.hold() instanceof ManagedState.Parked parked) {
                 cells.putAll(Map.of("state", "parked", "reason", parked.queue()));
             } else {
                 cells.put("state", "scheduled");
             }
             addWork(table, cells, timer.command(), false);
+        }
+
+        /** A hold by a node's setting shows only in the timers that it has parked. */
+        private boolean isHeld(ManagedState.Timer timer) {
+            return HeldWork.ofBits(head.managed().held()).contains(HeldWork.TIMERS)
+                    || (timer.hold() instanceof ManagedState.Parked parked
+                            && parked.queue().equals(TimerHold.QUEUE));
         }
 
         private static String kindOf(String stored) {
