@@ -7,22 +7,31 @@ import static org.awaitility.Awaitility.await;
 import io.murmuration.Group;
 import io.murmuration.GroupClient;
 import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Entities;
 import io.murmuration.machine.RowCount;
+import io.murmuration.machine.StateMachine;
 import io.murmuration.tool.Contacts.Call;
 import io.murmuration.tool.Contacts.Contact;
 import io.murmuration.tool.Contacts.Credit;
 import io.murmuration.tool.Contacts.Show;
 import io.murmuration.tool.Contacts.WithCalls;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -50,7 +59,7 @@ final class SendIT {
     static void start() throws IOException {
         started = Instant.now();
         nodes = new AdminNodes(root, "n1");
-        node = nodes.start("n1", nodes.seedOption(), "-Dmurmuration.admin.commands=Call,Note,Repair,FillCountry");
+        node = nodes.start("n1", nodes.seedOption(), "-Dmurmuration.admin.commands=Call,Note,Repair,FillCountry,Add");
         crm = node.start(Contacts.service(1));
         nodes.run("n1", "shards --wait").exits(0);
     }
@@ -251,6 +260,126 @@ final class SendIT {
     }
 
     @Test
+    void itsRepliesDisplaceNoneOfACaller() throws IOException {
+        var tight = node.start(Group.of(
+                "tight",
+                Contacts.builder().retainingKeys(Duration.ofDays(1), 16_384).build()));
+        await().atMost(AdminNodes.LONG).until(() -> result(tight.status()).featureLevel() == FeatureLevel.LATEST);
+        var own = new Contacts.Note("a/caller", "x".repeat(6_000), BigDecimal.ONE, LocalDate.EPOCH, List.of());
+        String reply = result(tight.ask("mine", own, AdminNodes.LONG));
+
+        send("Note", "tight", notes(20, 1_000), "--group", "tight").exits(0);
+
+        assertThat(outcomesOf("tight")).hasSize(20).allMatch(line -> line.contains("x".repeat(1_000)));
+        assertThat(result(tight.ask("mine", own))).isEqualTo(reply);
+    }
+
+    private static String notes(int count, int chars) {
+        return "contact,text,amount,day,parts\n" + ("a/n," + "x".repeat(chars) + ",1,1985-03-04,[]\n").repeat(count);
+    }
+
+    @Test
+    void aDryRunRejectsALineWhoseReplyIsTooLarge() throws IOException {
+        // A part takes one byte in the command, and three in the reply.
+        String lines = notes(1, 1) + "a/n,x,1,1985-03-04,\"[" + "1,".repeat(50_000) + "1]\"\n";
+
+        for (CommandRun run : List.of(send("Note", "large", lines), send("Note", "large-dry", lines, "--dry-run"))) {
+            assertThat(run.exits(1).out()).contains("1 applied, 1 rejected");
+            assertThat(run.err()).contains("REPLY_TOO_LARGE");
+        }
+    }
+
+    @Test
+    void aDryRunNamesTheExceptionOfAFold() throws IOException {
+        var throwing = node.start(Group.of(
+                "throwing",
+                Entities.startingFrom(0L, Call.class, Call::contact)
+                        .on(Call.class, (sum, call, meta) -> Applied.of(sum, 6 / call.expected()))
+                        .build()));
+        await().atMost(AdminNodes.LONG).until(() -> result(throwing.status()).featureLevel() == FeatureLevel.LATEST);
+
+        CommandRun dry = send("Call", "throwing", calls("a", 2), "--group", "throwing", "--dry-run");
+
+        assertThat(dry.exits(1).err()).contains("Line 2 would be rejected", "by zero");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLineCannotStopAPlainState(boolean rejects) throws IOException {
+        var builder = StateMachine.startingFrom(0L)
+                .on(AdminNodes.Add.class, (sum, add, meta) -> Applied.of(sum + 6 / add.amount(), sum));
+        String name = "plain-" + rejects;
+        var plain = node.start(
+                Group.of(name, (rejects ? builder.rejectingOnException() : builder).covering(AdminNodes.Add.class)));
+        await().atMost(AdminNodes.LONG).until(() -> result(plain.status()).featureLevel() == FeatureLevel.LATEST);
+
+        CommandRun run = send("Add", name, "amount\n1\n0\n", "--group", name, "--timeout=5s");
+
+        assertThat(run.out() + run.err()).contains(rejects ? "1 applied, 1 rejected" : "rejectingOnException()");
+        assertThat(result(plain.ask(new AdminNodes.Add(1)))).isEqualTo(rejects ? 6 : 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\n"})
+    void aPipeMustEndWithALineBreak(String end) throws Exception {
+        String run = "pipe" + end.length();
+        Path pipe = root.resolve(run);
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        var sent = CompletableFuture.supplyAsync(
+                () -> nodes.run("n1", "send --service crm Call", pipe, "--run", run, "--results", resultsOf(run)),
+                task -> new Thread(task).start());
+
+        Files.writeString(pipe, "{\"contact\":\"a/" + run + "\",\"expected\":0}" + end);
+
+        result(sent).exits(end.isEmpty() ? 2 : 0);
+        assertThat(show("a/" + run).calls()).isEqualTo(end.length());
+    }
+
+    @Test
+    void aRunDoesNotContinueIfOneShardWasRestored() throws IOException {
+        send("Call", "restored", calls("a/restored", 1)).exits(0);
+        Path input = root.resolve("restored.results.input");
+        Files.writeString(input, withOneShardRestored(Files.readString(input)));
+
+        assertThat(send("Call", "restored", calls("a/restored", 1)).exits(2).err())
+                .contains("before a restore");
+    }
+
+    private static String withOneShardRestored(String json) {
+        return json.replaceFirst("(\"group\" ?: ?\")[^\"]+", "$1" + new UUID(1, 2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRunStopsWithASummaryIfAShardFailsOrIsRestoredMeanwhile(boolean restored) throws IOException {
+        String run = "meanwhile-" + restored;
+        Path file = Files.writeString(root.resolve(run + ".csv"), calls("a/" + run, 30));
+        UnaryOperator<String> change = json -> !json.contains("keyRoom") || show("a/" + run).calls() == 0
+                ? json
+                : restored ? withOneShardRestored(json) : json.replace("\"limitBytes\"", "\"error\"");
+
+        try (EditingProxy proxy = new EditingProxy(nodes.url("n1"), change)) {
+            CommandRun stopped = CommandRun.of(
+                    "send",
+                    "Call",
+                    file,
+                    "--service=crm",
+                    "--run=" + run,
+                    "--results=" + resultsOf(run),
+                    "--rate=2",
+                    "--timeout=4s",
+                    "--url=" + proxy.url(),
+                    "--token-file=" + nodes.tokenFile());
+
+            long applied = show("a/" + run).calls();
+            assertThat(applied).isBetween(1L, 29L);
+            assertThat(stopped.exits(1).out())
+                    .contains("30 lines: " + applied + " applied", restored ? "before a restore" : "to continue");
+        }
+    }
+
+    @Test
     void repairsAndBackfillsWhatAQuerySelects() throws IOException {
         List.of("fix/1", "fix/2", "fix/3").forEach(key -> result(crm.ask(new Credit(key, 5))));
         String stale = """
@@ -276,6 +405,17 @@ final class SendIT {
                         new Contact("eu", 5, Optional.of("FR"), ""),
                         new Contact("r4", 6, Optional.empty(), ""),
                         Contacts.NONE);
+    }
+
+    @Test
+    void aPartitionIsNotLookedForInAnotherShard() {
+        result(crm.ask(new Credit("own/1", 5)));
+        int own = Contacts.service(1).shardOf("own");
+        IntFunction<CommandRun> in = shard -> nodes.run(
+                "n1", "sql --partition own --group crm-" + shard + "-of-3-p2f", "select _key from entities");
+
+        assertThat(in.apply(own).exits(0).out()).contains("own/1");
+        assertThat(in.apply((own + 1) % 3).exits(2).err()).contains("is in shard " + own);
     }
 
     @Test

@@ -75,6 +75,10 @@ final class OperatorCommands {
     CompletionStage<ObjectNode> answer(RequestBody body) {
         body.allowing("type", "action", "separator", "lines");
         CommandFields reader = new CommandFields(typeNamed(body.text("type")), values);
+        if (!machine.options().entities() && !machine.options().rejectsOnException()) {
+            throw ApiException.declined(store.group() + " has a plain state, so one line whose fold throws would stop"
+                    + " all its replicas. Nothing is sent until its machine calls rejectingOnException().");
+        }
         String action = body.text("action");
         if (action.equals("describe")) {
             return describe(reader);

@@ -70,6 +70,11 @@ final class CommandFile {
         return header == null ? "" : String.valueOf(header.separator());
     }
 
+    /** Whether it is a JSON array, whose end shows that it is complete. */
+    boolean isArray() {
+        return in.beginning.stripLeading().startsWith("[");
+    }
+
     /** Returns null after the last line. */
     @Nullable
     Line next() throws IOException {

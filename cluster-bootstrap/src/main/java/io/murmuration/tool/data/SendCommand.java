@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -149,9 +148,6 @@ public final class SendCommand extends StoreCommand {
                 .put("keys", !noKeys);
         try (SendRun run = new SendRun(written)) {
             boolean continues = run.hasBegun();
-            if (continues) {
-                requireSameService(run, described.path("keyRoom"));
-            }
             long foreign = continues
                     ? compare(
                             lines,
@@ -197,17 +193,6 @@ public final class SendCommand extends StoreCommand {
         }
     }
 
-    /** Otherwise a run that was rehearsed elsewhere would skip its lines, and report them as applied. */
-    private static void requireSameService(SendRun run, JsonNode rooms) throws IOException {
-        List<String> then = run.header().path("keyRoom").findValuesAsText("group");
-        List<String> now = rooms.findValuesAsText("group");
-        if (!then.isEmpty() && !now.isEmpty() && Collections.disjoint(then, now)) {
-            throw CommandException.unusable(run.results + " has the results of another installation, or of this one"
-                    + " before a restore, so nothing was sent. Check which entities still need the command, and send"
-                    + " those with another --results file.");
-        }
-    }
-
     /** Checks all lines, and makes them the input of the run. Returns false if there are none. */
     private boolean save(InputText in, CommandFile lines, CommandRoute route, SendRun run, ObjectNode header)
             throws IOException {
@@ -236,9 +221,9 @@ public final class SendCommand extends StoreCommand {
             }
             if (invalid > 0) {
                 throw CommandException.unusable(file + " has invalid lines, so nothing was sent.");
-            } else if (!lines.separator().isEmpty() && !Files.isRegularFile(in.file) && !in.endsLine()) {
-                throw CommandException.unusable(
-                        "The input ends within a line, so its writer may have died. Nothing was sent.");
+            } else if (!Files.isRegularFile(in.file) && !in.endsLine() && !lines.isArray()) {
+                throw CommandException.unusable("The input ends without a line break, so its writer may have died."
+                        + " Nothing was sent. Repeat the command, or if the input is complete, end its last line.");
             }
             if (count > 0) {
                 staging.publish(draft, run.input);

@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Sender {
     private static final int FAILURES_SHOWN = 10;
     private static final long INTERVAL_NANOS = 5_000_000_000L;
-    private static final String KEY_PREFIX = "send-";
-    private static final int KEY_BYTES = IdempotencyKeys.sizeOf(KEY_PREFIX + new UUID(0, 0));
+    private static final int KEY_BYTES = IdempotencyKeys.sizeOf(IdempotencyKeys.BULK_PREFIX + new UUID(0, 0));
 
     /** {@code name} is that of the run, and {@code rate} counts the lines in a second. */
     record Options(String name, boolean keyed, boolean dryRun, int rate, long rejectionsMax) {}
@@ -69,23 +68,21 @@ final class Sender {
         return total;
     }
 
-    /** Returns why the keys of the unsent lines would displace those of callers, or null. */
+    /**
+     * Returns why the keys of the unsent lines would displace those of callers, or null.
+     *
+     * @throws CommandException if a shard is unavailable, or is not the one that the run began with
+     */
     @Nullable
     String whyNoRoom() {
-        JsonNode rooms = options.keyed() ? rooms() : Output.object();
+        JsonNode rooms = rooms();
         roomCheckedAt = System.nanoTime();
         String why = null;
-        for (int shard = 0; shard < rooms.size(); shard++) {
+        for (int shard = 0; options.keyed() && shard < rooms.size(); shard++) {
             JsonNode room = rooms.get(shard);
-            long needed = isResharded(rooms)
-                    ? unsent.values().stream().mapToLong(lines -> lines).sum() / rooms.size()
-                    : unsent.getOrDefault(shard, 0L);
+            long needed = unsent.getOrDefault(shard, 0L);
             long keys = room.path("bytes").asLong() / KEY_BYTES;
-            keyTimes.put(
-                    shard,
-                    isResharded(rooms)
-                            ? Duration.ZERO
-                            : keyTimeOf(room, header.path("keyRoom").path(shard)));
+            keyTimes.put(shard, keyTimeOf(room, header.path("keyRoom").path(shard)));
             if (needed > keys) {
                 why = String.format(
                         Locale.ROOT,
@@ -99,9 +96,20 @@ final class Sender {
         return why;
     }
 
-    /** The saved shards of the lines then say nothing. */
-    private boolean isResharded(JsonNode rooms) {
-        return rooms.size() != header.path("keyRoom").size();
+    /** Otherwise the run would skip lines that this data has not got, and report them as applied. */
+    private void requireSameShards(JsonNode rooms) {
+        JsonNode atStart = header.path("keyRoom");
+        boolean same = rooms.size() == atStart.size();
+        for (int shard = 0; same && shard < rooms.size(); shard++) {
+            JsonNode then = atStart.get(shard).get("group");
+            JsonNode now = rooms.get(shard).get("group");
+            same = then == null || now == null || then.equals(now);
+        }
+        if (!same) {
+            throw CommandException.unusable(run.results + " has the results of another installation, or of this one"
+                    + " before a restore, so the run cannot continue. Check which entities still need the command,"
+                    + " and send those with another --results file.");
+        }
     }
 
     /** Waits until each shard of the run has answered. */
@@ -109,10 +117,11 @@ final class Sender {
         command.restartTimeout();
         while (true) {
             JsonNode rooms = route.describe().path("keyRoom");
+            requireSameShards(rooms);
             String why = null;
             for (int shard = 0; shard < rooms.size(); shard++) {
-                if (rooms.get(shard).has("error") && (isResharded(rooms) || unsent.containsKey(shard))) {
-                    why = "Shard " + shard + " does not say whether it has room for idempotency keys: "
+                if (rooms.get(shard).has("error") && unsent.containsKey(shard)) {
+                    why = "Shard " + shard + " is unavailable: "
                             + rooms.get(shard).path("error").asText();
                 }
             }
@@ -164,6 +173,9 @@ final class Sender {
                             + " rejections. To continue, repeat the command with a higher --max-rejections.";
                 }
             }
+        } catch (CommandException failure) {
+            // The operator needs the summary of the earlier lines, whatever has stopped the run.
+            return failure.getMessage();
         }
         return null;
     }
@@ -266,7 +278,7 @@ final class Sender {
 
     private @Nullable String keyOf(CommandFile.Line line) {
         return options.keyed()
-                ? KEY_PREFIX
+                ? IdempotencyKeys.BULK_PREFIX
                         + CommandFile.idOf(new Digest()
                                 .text(options.name())
                                 .text(header.path("type").asText())
