@@ -7,12 +7,19 @@ final class StallMutants {
     private static final String DETECTOR = "core/election/StallDetector.java";
     private static final String TRANSFER = "core/election/TransferCoordinator.java";
 
+    private static final String FULL_LOG = "io.murmuration.testkit.sim.flow.FailingSnapshotsTest#";
     private static final String STARVED = "io.murmuration.actor.driver.StarvedElectionTest#";
 
     private StallMutants() {}
 
     static List<Mutant> resigning() {
         return List.of(
+                Mutant.of("full log keeps its leader", "stalls", "one node's failing snapshots stop all commands")
+                        .patch("core/log/Leader.java", "futileAsks >= FUTILE_ASKS_MAX", "futileAsks < 0")
+                        .caughtByUnitTest(FULL_LOG + "aLeaderWhoseLogStaysFullGivesWay"),
+                Mutant.of("full logs pass the leadership on", "stalls", "the leadership never settles")
+                        .patch(TRANSFER, "state.markUnfit(state, \"its log stayed full\", now);", "")
+                        .caughtByUnitTest(FULL_LOG + "leadersWhoseLogsAreAllFullGiveWayRarely"),
                 Mutant.of("stalled disk not detected", "stalls", "a leader that cannot write stays leader")
                         .patch(DETECTOR, "return disk.lasts(STALL_TIMEOUTS, now);", "return false;")
                         .withFaults("STALLED_DISK")

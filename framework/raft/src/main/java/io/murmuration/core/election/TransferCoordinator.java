@@ -177,6 +177,8 @@ final class TransferCoordinator {
             campaign(level.to(), now);
         } else if (step instanceof HandOverStep.Yielding known) {
             yielding = known.voters();
+        } else if (step instanceof HandOverStep.LogStaysFull) {
+            leaveFullLog(now);
         } else if (step instanceof HandOverStep.GivenUp && successor != null) {
             failed();
         }
@@ -346,6 +348,16 @@ final class TransferCoordinator {
             choose(better, now);
         } else if (state.stalls.healthy(now)) {
             stuckReported = false;
+        }
+    }
+
+    private void leaveFullLog(long now) {
+        Peer fit = fitVoter(now);
+        if (fit != null && successor == null) {
+            state.warn("This node refuses all commands, because its log is full and no snapshot has made room. Check"
+                    + " why its snapshots fail or are slow. " + whoTakesOver(fit));
+            state.markUnfit(state, "its log stayed full", now);
+            giveWay(fit, now);
         }
     }
 

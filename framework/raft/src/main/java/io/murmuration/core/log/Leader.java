@@ -53,6 +53,9 @@ final class Leader {
     static final long BATCH_BYTES = Replication.MESSAGE_BYTES;
     /** The interval between snapshot requests while the log is full, in T. */
     static final int ASK_TIMEOUTS = 10;
+    /** After this many such requests without a snapshot, another voter should lead. */
+    private static final int FUTILE_ASKS_MAX = 2;
+
     /** How long a dry run may take before the leader appends a no-op, in T. */
     static final int DRY_RUN_TIMEOUTS = 3;
 
@@ -85,6 +88,11 @@ final class Leader {
     private Moment clocks;
     /** When the next snapshot may be requested. */
     private long askAt;
+
+    /** The newest snapshot at the last request, and how many requests in a row have brought no other. */
+    private long askedAbove = -1;
+
+    private int futileAsks;
     /** When a request was last refused as overloaded. */
     private long refusedAt = Deadline.NEVER;
     /** Whether the group is quiescent and nothing has been appended since. */
@@ -749,9 +757,20 @@ final class Leader {
         if (full && Deadline.due(askAt, now)) {
             // Nothing is applied while all proposals are refused, so nothing else would retry a failed snapshot.
             askAt = now + ASK_TIMEOUTS * state.settings().timeoutNanos();
-            state.emit(new Effect.TakeSnapshot());
+            askForSnapshot(added, now);
         }
         return full && !disks.overdraws(added, now);
+    }
+
+    /** The cause of failing snapshots may be this node. A shortage of disk space has its own rule for who leads. */
+    private void askForSnapshot(long added, long now) {
+        state.emit(new Effect.TakeSnapshot());
+        long snapshot = state.prefix().index();
+        futileAsks = snapshot == askedAbove && snapshot < state.applied() ? futileAsks + 1 : 0;
+        askedAbove = snapshot;
+        if (futileAsks >= FUTILE_ASKS_MAX && !disks.explainsRefusal(added, now)) {
+            state.emit(new Effect.HandOver(term, new HandOverStep.LogStaysFull()));
+        }
     }
 
     private Refused overload(UUID gatewayId, long batch, List<Long> sequences, long size, Moment at) {

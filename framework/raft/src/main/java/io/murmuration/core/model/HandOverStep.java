@@ -64,6 +64,9 @@ public sealed interface HandOverStep {
     /** From Log: the voters, this one included, that would give the leadership away for their disk or release. */
     record Yielding(List<Peer> voters) implements HandOverStep {}
 
+    /** From Log, and repeated while it holds: it has long refused all commands, because no snapshot has made room. */
+    record LogStaysFull() implements HandOverStep {}
+
     /** From Log: the transfer is abandoned. This node remains leader and accepts proposals again. */
     record GivenUp() implements HandOverStep {}
 }

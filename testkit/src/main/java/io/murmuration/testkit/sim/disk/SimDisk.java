@@ -42,6 +42,7 @@ public final class SimDisk {
     private boolean busy;
     private boolean damaged;
     private boolean full;
+    private boolean refusesSnapshots;
     private @Nullable LastBallot ballot;
 
     /**
@@ -208,6 +209,15 @@ public final class SimDisk {
 
     public void full(boolean now) {
         full = now;
+    }
+
+    /** Makes every later snapshot of a plain state fail, while the journal still works. */
+    public void refuseSnapshots() {
+        refusesSnapshots = true;
+    }
+
+    public boolean refusesSnapshots() {
+        return refusesSnapshots;
     }
 
     public boolean full() {

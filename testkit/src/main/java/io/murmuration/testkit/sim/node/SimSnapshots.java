@@ -100,6 +100,7 @@ class SimSnapshots extends SimActor implements SnapshotsDriver.Storage {
         long index = effect.last().index();
         inBackground("has saved a snapshot", () -> {
             boolean room = !node.disk().full()
+                    && !node.disk().refusesSnapshots()
                     && node.host().volume().fits(effect.bytes().size());
             if (room) {
                 node.disk().save(index, effect.bytes());
