@@ -29,13 +29,13 @@ final class OutcomeMutants {
                         .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
                         .caughtBy("LISTED_OUTCOMES"),
                 Mutant.of("outcome is not used up", RULE, "later periods are never charged")
-                        .patch("core/apply/ManagedTables.java", "outcomes.removed(effect);", "")
+                        .patch("core/apply/ManagedTables.java", "outcomes.removed(effect, now.elapsedMillis());", "")
                         .caughtByUnitTest(ONCE),
                 Mutant.of("outcome is stored twice", RULE, "a repeated release skips another charge")
                         .patch(ROWS, " && rows.get(key(STORED, outcome.id())) == null", "")
                         .caughtByUnitTest(ONCE),
                 Mutant.of("expired outcome is stored again", RULE, "an old list skips a new charge")
-                        .patch(ROWS, "now.expiredIndex = now.highestIndex;", "")
+                        .patch(ROWS, "outcome.index() > summary().expiredIndex && ", "")
                         .caughtByUnitTest(LATE),
                 Mutant.of("outcome waits for ever", RULE, "a later charge with an equal value is skipped")
                         .patch(ROWS, "outcome != null && expected && equal", "outcome != null && equal")
@@ -49,8 +49,11 @@ final class OutcomeMutants {
                 Mutant.of("decision covers other shards' commands", RULE, "a new order is never charged")
                         .patch(ROWS, "effect.index() <= now.standingIndex", "true")
                         .caughtByUnitTest(NEW),
+                Mutant.of("expiry covers other shards' commands", RULE, "a late decision ships twice")
+                        .patch(ROWS, "now.unused > 0 && millis <= now.shownUntilMillis", "false")
+                        .caughtByUnitTest(TEST + "aRepetitionThatAnotherShardCausesAfterTheExpiryWaits"),
                 Mutant.of("outcome matches a caller's effect", RULE, "a new purchase gets an old receipt")
-                        .patch(ROWS, " && roots.of(effect) != Root.CALLER;", ";")
+                        .patch(ROWS, "(root == Root.BACKUP && effect", "(effect")
                         .caughtByUnitTest(TEST + "theNewEffectOfACallerIsNeitherSkippedNorQuestioned"));
     }
 }

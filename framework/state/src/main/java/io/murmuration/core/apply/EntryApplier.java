@@ -101,7 +101,7 @@ public final class EntryApplier {
         if (next.timer() != null) {
             state.managed().timers.cancel(next.timer().key());
         } else if (next.effect() != null && next.payload() instanceof Payload.EffectCompleted completed) {
-            state.managed().remove(completed.key(), next.effect());
+            state.managed().remove(completed.key(), next.effect(), next.time());
         }
         chain.add(next, change.result().kind(), change.result().digest());
         state.perform(change);
@@ -188,7 +188,7 @@ public final class EntryApplier {
     private void completeWithoutFold(PreparedEntry next, Payload.EffectCompleted completed) {
         ManagedState.Effect effect = next.effect();
         if (effect != null) {
-            state.managed().remove(completed.key(), effect);
+            state.managed().remove(completed.key(), effect, next.time());
             if (next.hold() != null) {
                 Timers timers = state.managed().timers;
                 String key = ManagedState.Timer.RESULT + completed.key() + "/" + effect.id();

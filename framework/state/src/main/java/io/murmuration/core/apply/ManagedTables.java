@@ -242,8 +242,8 @@ public final class ManagedTables {
         }
     }
 
-    void remove(String queue, ManagedState.Effect effect) {
-        outcomes.removed(effect);
+    void remove(String queue, ManagedState.Effect effect, LogTime now) {
+        outcomes.removed(effect, now.elapsedMillis());
         effects.remove(queue, effect);
         if (mayResume != null && timers.countIn(queue) > 0) {
             mayResume.accept(queue);

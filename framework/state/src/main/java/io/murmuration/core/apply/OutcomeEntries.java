@@ -113,7 +113,7 @@ final class OutcomeEntries {
     }
 
     static void end(ManagedTables tables, PreparedEntry next) {
-        if (tables.outcomes.isActive() || tables.outcomes.unrepeatedCount() > 0) {
+        if (tables.outcomes.isActive()) {
             Set<HeldWork> held = tables.hold.kinds();
             tables.outcomes.advance(
                     next.index(),

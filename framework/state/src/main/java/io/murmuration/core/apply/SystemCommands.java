@@ -83,6 +83,7 @@ final class SystemCommands {
             }
         } else if (timer.hold() instanceof ManagedState.SetAside) {
             timers.hold(timer, null);
+            tables.outcomes.resumed(now.elapsedMillis());
             tables.retriedUntilMillis = Math.max(tables.retriedUntilMillis, timer.dueMillis());
         } else if (timer.hold() instanceof ManagedState.Parked parked
                 && ManagedState.Parked.causeOf(parked.queue()) != null) {
@@ -101,6 +102,7 @@ final class SystemCommands {
             return new Reply.Declined(Refusals.NONE_SET_ASIDE);
         }
         tables.timers.retryAll();
+        tables.outcomes.resumed(now.elapsedMillis());
         tables.retriedUntilMillis = now.elapsedMillis();
         return Reply.Replied.VOID;
     }
@@ -115,7 +117,7 @@ final class SystemCommands {
         String queue = ManagedState.nameOf(effect.key());
         ManagedState.Effect first = Objects.requireNonNull(tables.effects.first(queue));
         if (discard) {
-            tables.remove(queue, effect);
+            tables.remove(queue, effect, now);
             DiscardedRequests.discarded(effect, tables.timers, now);
         } else if (first.id().equals(effect.id())) {
             OutcomeEntries.retried(effect, tables, now);

@@ -63,36 +63,45 @@ class ListedOutcomesTest {
 
     record Receipt(String key, String number) {}
 
-    private static final StateMachine<Entities<Integer>> MACHINE = Entities.startingFrom(0, Change.class, Change::key)
-            .on(
-                    Subscribe.class,
-                    (paid, it, meta) -> Applied.of(paid)
-                            .schedule("renew", it.period(), new Renew(it.key(), it.cents(), it.times(), it.period())))
-            .on(Renew.class, (paid, it, meta) -> {
-                var charged = Applied.of(paid).emit(it.key(), new Charge(it.key(), it.cents()));
-                Renew next = new Renew(it.key(), it.cents(), it.times() - 1, it.period());
-                return next.times() == 0 ? charged : charged.schedule("renew", it.period(), next);
-            })
-            .on(Buy.class, (paid, it, meta) -> Applied.of(paid).emit(it.key(), new Charge(it.key(), it.cents())))
-            .on(
-                    Order.class,
-                    (paid, it, meta) -> it.delay().isZero()
-                            ? Applied.of(paid).emit(it.key(), new Buy(it.key(), it.cents()))
-                            : Applied.of(paid).schedule("order", it.delay(), new Buy(it.key(), it.cents())))
-            .on(Plan.class, (paid, it, meta) -> Applied.of(paid).schedule(it.timer(), MINUTE, it.bill()))
-            .on(
-                    Bill.class,
-                    (paid, it, meta) -> Applied.of(paid).emit(meta.id().toString(), new Charge(it.key(), it.cents())))
-            .on(
-                    Charged.class,
-                    (paid, it, meta) -> Applied.of(paid + 1).emit(it.key(), new Receipt(it.key(), it.number())))
-            .emitting(Charge.class)
-            .emitting(Receipt.class)
-            .emitting(Buy.class)
-            .build();
+    private static final StateMachine<Entities<Integer>> MACHINE = machine(false);
 
     private LoneLeader leader = restored(false);
     private final List<ListedOutcome> list = new ArrayList<>();
+
+    private static StateMachine<Entities<Integer>> machine(boolean renewalsThrow) {
+        return Entities.startingFrom(0, Change.class, Change::key)
+                .on(
+                        Subscribe.class,
+                        (paid, it, meta) -> Applied.of(paid)
+                                .schedule(
+                                        "renew", it.period(), new Renew(it.key(), it.cents(), it.times(), it.period())))
+                .on(Renew.class, (paid, it, meta) -> {
+                    if (renewalsThrow) {
+                        throw new IllegalStateException("A bug.");
+                    }
+                    var charged = Applied.of(paid).emit(it.key(), new Charge(it.key(), it.cents()));
+                    Renew next = new Renew(it.key(), it.cents(), it.times() - 1, it.period());
+                    return next.times() == 0 ? charged : charged.schedule("renew", it.period(), next);
+                })
+                .on(Buy.class, (paid, it, meta) -> Applied.of(paid).emit(it.key(), new Charge(it.key(), it.cents())))
+                .on(
+                        Order.class,
+                        (paid, it, meta) -> it.delay().isZero()
+                                ? Applied.of(paid).emit(it.key(), new Buy(it.key(), it.cents()))
+                                : Applied.of(paid).schedule("order", it.delay(), new Buy(it.key(), it.cents())))
+                .on(Plan.class, (paid, it, meta) -> Applied.of(paid).schedule(it.timer(), MINUTE, it.bill()))
+                .on(
+                        Bill.class,
+                        (paid, it, meta) ->
+                                Applied.of(paid).emit(meta.id().toString(), new Charge(it.key(), it.cents())))
+                .on(
+                        Charged.class,
+                        (paid, it, meta) -> Applied.of(paid + 1).emit(it.key(), new Receipt(it.key(), it.number())))
+                .emitting(Charge.class)
+                .emitting(Receipt.class)
+                .emitting(Buy.class)
+                .build();
+    }
 
     private static LoneLeader restored(boolean onDisk) {
         LoneLeader leader = new LoneLeader(MACHINE, FeatureLevel.BOUNDED_REPLIES, onDisk);
@@ -301,12 +310,90 @@ class ListedOutcomesTest {
         assertThat(waiting()).singleElement().asString().contains("may be a new one");
         leader.intervene(Kind.RETRY_EFFECT, idOf("ann"));
         leader.skip(Duration.ofMinutes(80));
+        leader.intervene(Kind.DISCARD_EFFECT, list.get(1).id().toString());
+        leader.skip(MINUTE.multipliedBy(5));
         assertThat(tables().outcomes.isActive()).isFalse();
 
         leader.intervene(Kind.HOLD, "timers,effects");
         release();
         leader.skip(Duration.ofMinutes(10));
         assertThat(leader.delivered).containsExactly(new Charge("ann", 10), new Charge("bob", 10));
+    }
+
+    /** The other shard may have waited for a decision, a release or its quorum, which this one cannot know. */
+    @Test
+    void aRepetitionThatAnotherShardCausesAfterTheExpiryWaits() {
+        List.of("ann", "bob", "cy").forEach(key -> listCharge(key, 10, Certainty.REPEATS));
+        release();
+        leader.skip(Duration.ofHours(3));
+        leader.restart(MACHINE);
+        assertThat(tables().outcomes.unrepeatedCount()).isEqualTo(3);
+        leader.intervene(Kind.DISCARD_EFFECT, list.get(1).id().toString());
+
+        List.of("ann", "bob", "new").forEach(key -> sendFromAnotherShard(new Buy(key, 10)));
+        leader.ask(null, new Order("cy", 10, MINUTE));
+        leader.skip(MINUTE.multipliedBy(2));
+
+        assertThat(leader.delivered)
+                .containsExactlyInAnyOrder(new Charge("bob", 10), new Charge("new", 10), new Charge("cy", 10));
+        leader.intervene(Kind.COMPLETE_EFFECT, idOf("ann"));
+        leader.pass(10);
+        assertThat(leader.delivered).hasSize(4).endsWith(new Receipt("ann", "old"));
+        assertThat(tables().outcomes.unrepeatedCount()).isEqualTo(1);
+    }
+
+    @Test
+    void whatFollowsFromAnEffectThatWasHeldUpIsStillCompared() {
+        leader.ask(null, new Subscribe("bob", 10, 1, MINUTE));
+        listCharge("bob", 10, Certainty.REPEATS);
+        list("bob", new Receipt("bob", "old"), MINUTE, Certainty.REPEATS, null);
+        list("bob", new Charge("bob", 5), MINUTE, Certainty.UNKNOWN, null);
+        leader.ask(null, new Order("bob", 5, Duration.ofMillis(1)));
+        release();
+        leader.skip(Duration.ofHours(3));
+
+        leader.intervene(Kind.DISCARD_EFFECT, idOf("bob"));
+        leader.skip(MINUTE);
+
+        assertThat(leader.delivered).doesNotContain(new Receipt("bob", "old"));
+        assertThat(waiting()).singleElement().asString().contains("may be a new one");
+    }
+
+    @Test
+    void aTimerThatWasSetAsideForLongIsStillCompared() {
+        leader.ask(null, new Subscribe("ann", 10, 1, MINUTE));
+        listCharge("ann", 10, Certainty.REPEATS);
+        leader.restart(machine(true));
+        release();
+        leader.skip(Duration.ofMinutes(70));
+        assertThat(tables().timers.setAsideCount()).isOne();
+
+        leader.restart(MACHINE);
+        leader.intervene(Kind.RETRY_TIMERS, "");
+        leader.skip(MINUTE);
+
+        assertThat(leader.delivered).isEmpty();
+        assertThat(waiting()).hasSize(1);
+    }
+
+    @Test
+    void anExpiredOutcomeCompletesNothingAfterASecondUndo() {
+        listCharge("ann", 10, Certainty.REPEATS);
+        release();
+        leader.skip(Duration.ofHours(3));
+        leader.intervene(Kind.HOLD, "timers,effects");
+        UUID id = new UUID(1, 1);
+        store(List.of(new ListedOutcome(OLD, CUT, id, id, 1L << 30, id, id, id, 0, Certainty.UNKNOWN, null)));
+        leader.intervene(Kind.RELEASE, "timers,effects");
+
+        sendFromAnotherShard(new Buy("ann", 10));
+        leader.skip(MINUTE);
+
+        assertThat(waiting()).singleElement().asString().contains("may be a new one");
+    }
+
+    private void sendFromAnotherShard(Buy sent) {
+        leader.propose(SourcedCommand.wrap(new Source.Dependency(OLD, 1), leader.codec.encode(sent)));
     }
 
     @Test
@@ -366,7 +453,7 @@ class ListedOutcomesTest {
 
         leader.ask(null, new Order("ann", 500, Duration.ZERO));
         leader.ask(null, new Order("ann", 600, MINUTE));
-        leader.propose(SourcedCommand.wrap(new Source.Dependency(OLD, 1), leader.codec.encode(new Buy("bob", 700))));
+        sendFromAnotherShard(new Buy("bob", 700));
         leader.skip(MINUTE.multipliedBy(4));
 
         assertThat(leader.delivered)
@@ -384,7 +471,6 @@ class ListedOutcomesTest {
         leader.skip(Duration.ofMinutes(90));
         leader.restart(MACHINE);
 
-        assertThat(tables().outcomes.isActive()).isFalse();
         leader.intervene(Kind.DISCARD_EFFECT, list.get(1).id().toString());
         leader.intervene(Kind.DISCARD_EFFECT, "no id");
         List<UUID> shown = new ArrayList<>();
@@ -402,6 +488,7 @@ class ListedOutcomesTest {
 
         leader.skip(Duration.ofDays(7).plusHours(1));
         assertThat(tables().outcomes.unrepeatedCount()).isZero();
+        assertThat(tables().outcomes.isActive()).isFalse();
     }
 
     @Test

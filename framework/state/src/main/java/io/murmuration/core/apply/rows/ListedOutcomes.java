@@ -6,6 +6,7 @@ import static io.murmuration.core.apply.rows.OutcomeRows.BY_SIMILARITY;
 import static io.murmuration.core.apply.rows.OutcomeRows.DECIDED;
 import static io.murmuration.core.apply.rows.OutcomeRows.STORED;
 import static io.murmuration.core.apply.rows.OutcomeRows.SUMMARY;
+import static io.murmuration.core.apply.rows.OutcomeRows.UNREPEATED;
 import static io.murmuration.core.apply.rows.OutcomeRows.key;
 
 import io.murmuration.core.apply.rows.ListedOutcome.Certainty;
@@ -28,7 +29,11 @@ import org.jspecify.annotations.Nullable;
  * effects over as long a time as was undone, and the leader must recognize each one when it comes.
  *
  * <p>The entry that removes an effect also uses up its outcome, and no outcome is stored twice. So none stands for two
- * effects. Replicated state, and replay depends on its constants. Not thread-safe.
+ * effects.
+ *
+ * <p>The list expires once the group's own work has had time to repeat. Another shard may be later by any time, so the
+ * unused outcomes stay while they are shown, and are compared with what that shard causes. Replicated state, and replay
+ * depends on its constants. Not thread-safe.
  */
 public final class ListedOutcomes {
     /** How late a repetition may be, besides a tenth of its distance from the restored time. */
@@ -119,13 +124,13 @@ public final class ListedOutcomes {
         /** The end of the last hold, from which the repetitions are expected. */
         long startMillis;
 
-        /** Later effects are not compared with the list. */
+        /** Later effects are compared with the list only if another shard has caused them. */
         long endMillis;
 
         long spanMillis;
         long highestIndex;
 
-        /** The outcomes up to this index have expired, so the rows no longer tell that they were stored. */
+        /** The outcomes up to this index have expired, so none of them is expected, or stored again. */
         long expiredIndex;
 
         /** From this index, and for this long, the list may lack the outcome of any effect. */
@@ -138,12 +143,18 @@ public final class ListedOutcomes {
 
         long standingIndex;
 
-        /** The number of outcomes that have expired unused, and until when they are shown. */
-        long unrepeated;
+        /** The number of outcomes that are not used up. */
+        long unused;
 
+        /** Until when those are shown, or 0 if the list has not expired. */
         long shownUntilMillis;
 
+        boolean hasExpired() {
+            return shownUntilMillis > 0;
+        }
+
         void extendFrom(long nowMillis) {
+            shownUntilMillis = 0;
             endMillis = Math.max(endMillis, nowMillis + 2 * spanMillis + LINGER_MILLIS);
         }
     }
@@ -181,7 +192,7 @@ public final class ListedOutcomes {
                 read.uncoveredIndex = in.number();
                 read.uncoveredMillis = in.number();
                 read.standingIndex = in.number();
-                read.unrepeated = in.number();
+                read.unused = in.number();
                 read.shownUntilMillis = in.number();
                 read.standing = VERDICTS.get((int) in.number());
             }
@@ -204,7 +215,7 @@ public final class ListedOutcomes {
                         .number(now.uncoveredIndex)
                         .number(now.uncoveredMillis)
                         .number(now.standingIndex)
-                        .number(now.unrepeated)
+                        .number(now.unused)
                         .number(now.shownUntilMillis)
                         .number(VERDICTS.indexOf(now.standing))
                         .finish());
@@ -248,9 +259,10 @@ public final class ListedOutcomes {
         saveSummary();
     }
 
-    /** Whether an effect that is emitted at this time is compared with the list. */
+    /** Whether an effect that is emitted at this time may be compared with the list, so that its root is needed. */
     public boolean appliesAt(long millis) {
-        return summary().active && millis <= summary().endMillis;
+        Summary now = summary();
+        return now.active && (!now.hasExpired() || (now.unused > 0 && millis <= now.shownUntilMillis));
     }
 
     private void add(ListedOutcome outcome) {
@@ -263,6 +275,7 @@ public final class ListedOutcomes {
             rows.put(key(STORED, outcome.replaces()), ManagedRows.PRESENT);
         }
         rows.put(own, outcome.bytes());
+        summary().unused += unrepeated.add(outcome) ? 1 : 0;
         if (!outcome.similarity().equals(outcome.identity())) {
             rows.put(keyOf(BY_SIMILARITY, outcome.similarity(), outcome), own);
             rows.put(keyOf(BY_EMITTER, outcome.emitter(), outcome), own);
@@ -303,7 +316,11 @@ public final class ListedOutcomes {
     }
 
     private boolean isCompared(Effect effect) {
-        return appliesAt(effect.elapsedMillis()) && roots.of(effect) != Root.CALLER;
+        if (!isActive()) {
+            return false;
+        }
+        Root root = roots.of(effect);
+        return root == Root.OTHER_SHARD || (root == Root.BACKUP && effect.elapsedMillis() <= summary().endMillis);
     }
 
     private boolean isWithin(Effect effect, long afterMillis) {
@@ -320,13 +337,15 @@ public final class ListedOutcomes {
         if (decided != null) {
             return VERDICTS.get(decided[0]);
         }
+        boolean known = outcome != null && outcome.certainty() != Certainty.UNKNOWN;
         boolean expected =
-                outcome != null && outcome.certainty() != Certainty.UNKNOWN && isWithin(effect, outcome.afterMillis());
+                outcome != null && outcome.index() > now.expiredIndex && isWithin(effect, outcome.afterMillis());
         if (outcome != null && expected && equal && outcome.certainty() == Certainty.REPEATS) {
             return Verdict.COMPLETE;
         }
         // Another shard may have sent it for a caller, so the operator must have been able to see it.
-        boolean repeats = expected && (equal || effect.index() <= now.standingIndex || roots.of(effect) == Root.BACKUP);
+        boolean repeats =
+                known && expected && (equal || effect.index() <= now.standingIndex || roots.of(effect) == Root.BACKUP);
         return repeats || now.standing == Verdict.DELIVER ? now.standing : Verdict.ASK;
     }
 
@@ -343,13 +362,25 @@ public final class ListedOutcomes {
     }
 
     /** Uses up the outcome of an effect that leaves the backlog. */
-    public void removed(Effect effect) {
+    public void removed(Effect effect, long nowMillis) {
+        if (!isActive()) {
+            return;
+        }
         Match match = match(effect);
         if (match != null && match.outcome() != null && match.usesUp()) {
             delete(match.outcome());
         }
-        if (isActive()) {
-            roots.removed(effect);
+        if (nowMillis - effect.elapsedMillis() > LATE_MILLIS && isCompared(effect) && roots.of(effect) == Root.BACKUP) {
+            resumed(nowMillis);
+        }
+        roots.removed(effect);
+    }
+
+    /** Work that was held up goes on, so what follows from it gets as much time as at the beginning. */
+    public void resumed(long nowMillis) {
+        if (appliesAt(nowMillis)) {
+            summary().extendFrom(nowMillis);
+            saveSummary();
         }
     }
 
@@ -357,6 +388,8 @@ public final class ListedOutcomes {
         rows.delete(keyOf(BY_IDENTITY, outcome.identity(), outcome));
         rows.delete(keyOf(BY_SIMILARITY, outcome.similarity(), outcome));
         rows.delete(keyOf(BY_EMITTER, outcome.emitter(), outcome));
+        summary().unused -= unrepeated.remove(outcome.id()) ? 1 : 0;
+        saveSummary();
     }
 
     /** Records an operator's decision about one effect. */
@@ -372,15 +405,17 @@ public final class ListedOutcomes {
         decided(nowMillis);
     }
 
-    /** What follows from the effect has waited too. */
+    /** What follows from the effect has waited too. After the expiry, it is another shard's, and stays compared. */
     private void decided(long nowMillis) {
-        summary().extendFrom(nowMillis);
+        if (!summary().hasExpired()) {
+            summary().extendFrom(nowMillis);
+        }
         saveSummary();
     }
 
     /** The number of undone effects that the group has not repeated until their list has expired. */
     public long unrepeatedCount() {
-        return summary().unrepeated;
+        return summary().hasExpired() ? summary().unused : 0;
     }
 
     /** Appends those to a page of the backlog that has room for more. */
@@ -390,51 +425,63 @@ public final class ListedOutcomes {
 
     /** Forgets one of those, and returns whether there was one with this id. */
     public boolean dismiss(String id) {
-        if (unrepeatedCount() == 0 || !unrepeated.remove(id)) {
+        UUID parsed;
+        try {
+            parsed = UUID.fromString(id);
+        } catch (IllegalArgumentException malformed) {
             return false;
         }
-        summary().unrepeated--;
+        if (unrepeatedCount() == 0 || !unrepeated.remove(parsed)) {
+            return false;
+        }
+        summary().unused--;
         saveSummary();
+        ListedOutcome outcome = at(rows.get(key(STORED, parsed)));
+        if (outcome != null) {
+            delete(outcome);
+        }
         return true;
     }
 
     /**
-     * Ends an entry. A hold postpones the repetitions. Once none can come and none waits, the rows are deleted.
+     * Ends an entry while a list is stored. A hold postpones the repetitions. Once none can come and none waits, the
+     * rows are deleted.
      *
      * @param held whether timers or effects are held
      */
     public void advance(long index, long nowMillis, boolean held, EffectBacklog effects) {
         Summary now = summary();
-        if (!now.active) {
-            if (now.unrepeated > 0 && nowMillis > now.shownUntilMillis && index % SWEEP_EVERY_ENTRIES == 0) {
-                now.unrepeated -= unrepeated.removeSome();
-                saveSummary();
-            }
-        } else if (nowMillis <= now.endMillis) {
+        if (nowMillis <= now.endMillis) {
             if (held && nowMillis - now.startMillis >= RESTART_EVERY_MILLIS) {
                 now.startMillis = nowMillis;
                 now.extendFrom(nowMillis);
                 saveSummary();
             }
         } else if (index % SWEEP_EVERY_ENTRIES == 0) {
-            Effect oldest = effects.oldest();
-            if (oldest == null || oldest.elapsedMillis() > now.endMillis) {
-                sweep(now, nowMillis);
-            }
+            expire(now, nowMillis, effects);
         }
     }
 
-    private void sweep(Summary now, long nowMillis) {
-        now.expiredIndex = now.highestIndex;
-        now.shownUntilMillis = nowMillis + SHOWN_MILLIS;
-        boolean ended = rows.sweep(
-                row -> now.unrepeated += isUnused(row) && unrepeated.add(ListedOutcome.of(row.value())) ? 1 : 0);
-        if (ended) {
-            now.active = false;
-            now.spanMillis = 0;
+    private void expire(Summary now, long nowMillis, EffectBacklog effects) {
+        if (!now.hasExpired() && hasNoneUntil(now.endMillis, effects)) {
+            now.expiredIndex = now.highestIndex;
+            now.shownUntilMillis = nowMillis + SHOWN_MILLIS;
             now.uncoveredIndex = Long.MAX_VALUE;
             now.uncoveredMillis = 0;
+            saveSummary();
+        } else if (!appliesAt(nowMillis) && (now.unused == 0 || hasNoneUntil(now.shownUntilMillis, effects))) {
+            sweep(now);
         }
+    }
+
+    private static boolean hasNoneUntil(long millis, EffectBacklog effects) {
+        Effect oldest = effects.oldest();
+        return oldest == null || oldest.elapsedMillis() > millis;
+    }
+
+    private void sweep(Summary now) {
+        now.active = !rows.sweep(row -> now.unused -= OutcomeRows.hasKind(row.key(), UNREPEATED) ? 1 : 0);
+        now.spanMillis = 0;
         saveSummary();
     }
 

@@ -29,10 +29,10 @@ final class OutcomeRows {
     /** The hash of a timer's key, to its root. */
     static final int TIMER_ROOT = 7;
 
-    /** A number from an outcome's id, to that id and its index. These rows come last, and outlive the others. */
+    /** A number from the id of an outcome that is not used up, to that id and its index. */
     static final int UNREPEATED = 8;
 
-    static final int SWEEP_ROWS = 256;
+    private static final int SWEEP_ROWS = 256;
     private static final byte[] PREFIX = {KeyPrefixes.NO_ENTITY, KeyPrefixes.QUEUED, KeyPrefixes.OUTCOMES};
 
     private final ManagedRows rows;
@@ -85,16 +85,12 @@ final class OutcomeRows {
         }
     }
 
-    /** Deletes some rows, after showing each to a visitor. Returns whether none that expires is left. */
+    /** Deletes some rows, after showing each to a visitor. Returns whether only the summary is left. */
     boolean sweep(Consumer<Row> visitor) {
         List<Row> expired = new ArrayList<>();
-        Row last = rows.scan(
-                PREFIX,
-                swept,
-                row -> !hasKind(row.key(), UNREPEATED) && expired.add(row) && expired.size() < SWEEP_ROWS);
+        Row last = rows.scan(PREFIX, swept, row -> expired.add(row) && expired.size() < SWEEP_ROWS);
         expired.forEach(visitor.andThen(rows::delete));
-        boolean ended = last == null || hasKind(last.key(), UNREPEATED);
-        swept = last == null || ended ? key(SUMMARY) : last.key();
-        return ended;
+        swept = last == null ? key(SUMMARY) : last.key();
+        return last == null;
     }
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The undone effects whose outcomes have expired unused. The outside world may have them, but the state does not, so an
- * operator sees them after the pending effects. Replicated state. Not thread-safe.
+ * The undone effects whose outcomes are unused. The outside world may have them, but the state does not, so once their
+ * list has expired, an operator sees them after the pending effects. Replicated state. Not thread-safe.
  */
 public final class UnrepeatedEffects {
     /** The value of such an effect in a page. */
@@ -43,25 +43,12 @@ public final class UnrepeatedEffects {
     }
 
     /** Returns whether there was one with this id. */
-    boolean remove(String id) {
-        Row row;
-        try {
-            row = rowOf(UUID.fromString(id));
-        } catch (IllegalArgumentException malformed) {
-            return false;
-        }
+    boolean remove(UUID id) {
+        Row row = rowOf(id);
         if (!row.isDeleted()) {
             rows.delete(row);
         }
         return !row.isDeleted();
-    }
-
-    /** Returns how many it has removed. */
-    int removeSome() {
-        List<Row> some = new ArrayList<>();
-        rows.scan(key(UNREPEATED), key(UNREPEATED), row -> some.add(row) && some.size() < OutcomeRows.SWEEP_ROWS);
-        some.forEach(rows::delete);
-        return some.size();
     }
 
     RowPage<Effect> append(RowPage<Effect> page, long after, int limit, long count) {
