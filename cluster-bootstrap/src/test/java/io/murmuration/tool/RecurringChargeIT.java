@@ -188,6 +188,11 @@ final class RecurringChargeIT {
                         .exits(2)
                         .err())
                 .contains("Nothing was released");
+        if (scope.startsWith("--service")) {
+            String shard = lines(list()).get(0).path("group").asText();
+            nodes.run("n1", "release --group", shard, "--confirm", shard, "--outcomes", list())
+                    .exits(0);
+        }
         nodes.run("n1", "release --confirm shop --outcomes", list()).exits(0);
         List.of("ann", "dee", "eve").forEach(each -> awaitPaid(shop, each, PERIODS));
         nodes.run("n1", "release --confirm shop --outcomes", list()).exits(0);

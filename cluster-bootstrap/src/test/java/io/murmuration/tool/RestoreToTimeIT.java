@@ -320,6 +320,10 @@ final class RestoreToTimeIT {
                 .contains("unknown unarchived", "command again")
                 .filteredOn("pending early"::equals)
                 .hasSize(2);
+        assertThat(effects())
+                .filteredOn(each -> each.path("advice").asText().equals("reverse"))
+                .map(each -> each.at("/value/text").asText() + " " + each.has("undoneBefore"))
+                .contains("late true", "again false");
         assertThat(restored.path("warnings").toString())
                 .contains("lacks the effects that were delivered between")
                 .doesNotContain("back commands");
@@ -399,6 +403,7 @@ final class RestoreToTimeIT {
         for (String line : Files.readAllLines(root.resolve("backup.effects.jsonl"))) {
             effects.add(new ObjectMapper().readTree(line));
         }
+        assertThat(effects.remove(effects.size() - 1).has("end")).isTrue();
         return effects;
     }
 

@@ -168,6 +168,66 @@ final class UndoIT {
     }
 
     @Test
+    void onlyTheWholeListOfItsOwnBackupReleasesAServiceAndALostOneCanBeWrittenAgain() throws Exception {
+        makeAMistake("n1", false);
+        String until = timeOfMistake();
+        JsonNode undone = undo(until, "--data-dir", root.resolve("new"), "--json")
+                .exits(0)
+                .json();
+        int lastOldPeriod = periodsOf("ann").size();
+        stopNodes();
+        run(undone.at("/steps/1/lines/0/line").asText());
+        start(node -> List.of("--data-dir", root.resolve("new").toString()));
+        follower.awaitNow();
+
+        List<String> lines = Files.readAllLines(root.resolve("before.effects.jsonl"));
+        for (int kept : List.of(0, 1, lines.size() - 1)) {
+            Path part = Files.write(root.resolve("part"), lines.subList(0, kept));
+            assertThat(release(part).exits(2).err()).contains("incomplete");
+        }
+        assertThat(release(listOf("latest")).exits(1).err()).contains("was not restored from the backup");
+        assertThat(isHeld()).isTrue();
+
+        release(listOf(until, "--timeline", undone.path("timeline").asText())).exits(0);
+        decide();
+        assertEachPeriodOnce(lastOldPeriod + 3);
+    }
+
+    @Test
+    void aHoldAtTheEndOfAnArchiveMayHaveBeenReleased() throws Exception {
+        makeAMistake("n1", false);
+        nodes.run(members, "hold --confirm shop").exits(0);
+        follower.awaitNow();
+        follower.stop();
+        nodes.run(members, "release --confirm shop").exits(0);
+        assertEachPeriodOnce(periodsOf("ann").size() + 2);
+        stopNodes();
+        int chargedBefore = charged.size();
+
+        String printed = undo("latest").exits(0).out();
+        run(linesOf(printed, "murmuration restore ").get(0));
+        start(node -> words(linesOf(printed, "n1: ").get(0).substring(4)));
+        run(linesOf(printed, "murmuration release").get(0));
+
+        await().atMost(LONG)
+                .until(() -> charged.size() > chargedBefore
+                        || nodes.run(members, "effects").out().contains("that the archive lacks"));
+        assertEachPeriodOnce(1);
+    }
+
+    private CommandRun release(Path list) {
+        return nodes.run(members, "release --confirm shop --outcomes", list);
+    }
+
+    private Path listOf(String until, String... more) throws IOException {
+        Path out = Files.createTempDirectory(root, "again").resolve("backup");
+        List<Object> all = new ArrayList<>(List.of("restore", archive(), "--until", until, "--out", out));
+        all.addAll(List.of(more));
+        CommandRun.of(all.toArray()).exits(0);
+        return out.resolveSibling("backup.effects.jsonl");
+    }
+
+    @Test
     void nothingIsHeldUnlessTheTimeAndTheServiceAreTheArchives() throws Exception {
         makeAMistake("n1", false);
         String until = timeOfMistake();

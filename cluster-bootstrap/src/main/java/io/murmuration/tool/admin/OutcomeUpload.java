@@ -28,6 +28,9 @@ final class OutcomeUpload {
     /** With one more outcome, a request stays below its limit of 64 KiB. */
     private static final int BATCH_CHARS = 16 << 10;
 
+    /** Stands for the file if the operator accepts the repetitions. */
+    private static final String NONE = "none";
+
     private static final Pattern SHARD = Pattern.compile("(.+)-([0-9]{1,5})-of-[0-9]+.*");
 
     private final RemoteCommand command;
@@ -37,15 +40,21 @@ final class OutcomeUpload {
     private long count;
     private boolean sharded;
 
+    /** By group, the words of the list's last line, which name its backup. Empty if the list does not end with it. */
+    private final Map<String, String> end = new TreeMap<>();
+
     OutcomeUpload(RemoteCommand command, Store store, Path list) {
         this.command = command;
         this.store = store;
         this.list = list;
     }
 
-    /** Refuses a list that is malformed, or belongs to another service. */
+    /** Refuses a list that is malformed or incomplete, or belongs to another service. */
     void check() {
-        read((group, outcome) -> sharded |= shardOf(group) >= 0 && !group.equals(store.name()));
+        BiConsumer<String, String> check =
+                (group, outcome) -> sharded |= shardOf(group) >= 0 && !group.equals(store.name());
+        read(check);
+        end.forEach(check);
     }
 
     /** Whether the checked list is for all shards of a service. */
@@ -56,19 +65,26 @@ final class OutcomeUpload {
     /** Returns the number of outcomes. */
     long run() {
         read((group, outcome) -> add(shardOf(group), outcome));
+        end.forEach((group, naming) -> append(shardOf(group), naming));
         batches.keySet().forEach(this::send);
         send(Output.object());
         return count;
     }
 
     private void read(BiConsumer<String, String> groupAndOutcome) {
+        if (list.toString().equals(NONE)) {
+            return;
+        }
         try (JsonParser in = ValueJson.FACTORY.createParser(Files.newInputStream(list))) {
             for (JsonToken start = in.nextToken(); start != null; start = in.nextToken()) {
                 Map<String, String> fields = new TreeMap<>();
+                end.clear();
                 while (start == JsonToken.START_OBJECT && in.nextToken() == JsonToken.FIELD_NAME) {
                     String name = in.currentName();
                     if (in.nextToken() == JsonToken.VALUE_STRING && name.matches("group|advice|match")) {
                         fields.put(name, in.getText());
+                    } else if (in.isExpectedStartObjectToken() && name.equals("end")) {
+                        readEnd(in);
                     }
                     in.skipChildren();
                 }
@@ -88,6 +104,22 @@ final class OutcomeUpload {
         } catch (IOException unreadable) {
             throw CommandException.unusable("--outcomes cannot read " + list + " (" + unreadable + "). Name the file"
                     + " BACKUP.effects.jsonl that the restore has written. Nothing was released.");
+        }
+        if (end.isEmpty()) {
+            throw CommandException.unusable(list + " lacks its last line, which has the field \"end\", so it is"
+                    + " incomplete or from an earlier release. Copy it again, or write it again with restore --until."
+                    + " Nothing was released.");
+        }
+    }
+
+    private void readEnd(JsonParser in) throws IOException {
+        while (in.nextToken() == JsonToken.FIELD_NAME) {
+            String group = in.currentName();
+            String naming = in.nextTextValue();
+            if (naming == null || ListedOutcome.parse(naming) == null) {
+                throw malformed(in.currentLocation().getLineNr());
+            }
+            end.put(group, naming);
         }
     }
 
@@ -115,9 +147,15 @@ final class OutcomeUpload {
 
     private void add(int shard, String outcome) {
         if (shard >= 0) {
-            StringBuilder batch = batches.computeIfAbsent(shard, first -> new StringBuilder());
-            batch.append(batch.isEmpty() ? "" : " ").append(outcome);
             count++;
+            append(shard, outcome);
+        }
+    }
+
+    private void append(int shard, String word) {
+        if (shard >= 0) {
+            StringBuilder batch = batches.computeIfAbsent(shard, first -> new StringBuilder());
+            batch.append(batch.isEmpty() ? "" : " ").append(word);
             if (batch.length() >= BATCH_CHARS) {
                 send(shard);
                 command.progress(String.format(Locale.ROOT, "Storing the outcomes: %,d.", count));
@@ -142,7 +180,11 @@ final class OutcomeUpload {
                     ? " The release on that node cannot store outcomes. Upgrade the nodes, and keep the"
                             + " effects held until then."
                     : "";
-            throw failure.withMessage(failure.getMessage() + old + " Nothing was released.");
+            String others = sharded && old.isEmpty() && !failure.code().equals("declined")
+                    ? " If a shard stays unavailable, release each of the others by its name, with --group SHARD"
+                            + " --confirm SHARD in place of the service's."
+                    : "";
+            throw failure.withMessage(failure.getMessage() + old + " Nothing was released." + others);
         }
     }
 }

@@ -33,7 +33,8 @@ public final class ReleaseCommand extends HeldWorkCommand {
             names = "--outcomes",
             paramLabel = "FILE",
             description = "After a restore to a time, its list of effects. It is stored first. An effect that repeats a"
-                    + " listed one is then not delivered again, and its fold gets the listed result.")
+                    + " listed one is then not delivered again, and its fold gets the listed result. \"none\" accepts"
+                    + " the repetitions.")
     private @Nullable Path outcomes;
 
     @Override

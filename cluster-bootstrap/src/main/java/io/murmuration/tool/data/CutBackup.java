@@ -9,6 +9,7 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.data.archive.Cut;
 import io.murmuration.data.archive.DamagedFile;
+import io.murmuration.data.archive.Discarded;
 import io.murmuration.data.archive.LogReplay;
 import io.murmuration.data.archive.Timeline;
 import io.murmuration.machine.internal.HeldWork;
@@ -53,6 +54,7 @@ final class CutBackup {
     private final Timeline timeline;
     private final @Nullable DeliveredEffects effects;
     private final boolean holds;
+    private @Nullable Discarded discarded;
 
     /** Without {@code effects}, it reads no log beyond the cut. */
     CutBackup(ArchiveReader reader, Cut cut, @Nullable DeliveredEffects effects, boolean holds) {
@@ -133,7 +135,7 @@ final class CutBackup {
                     last,
                     cut.time(),
                     out -> replay.writeSnapshot(last, hold, out));
-            listEffects(replay, group.group());
+            listEffects(replay, log);
             return info;
         }
     }
@@ -157,12 +159,19 @@ final class CutBackup {
                         + " service builds it again, and refuses its readers until then."));
     }
 
-    private void listEffects(LogReplay replay, String group) throws IOException {
+    private void listEffects(LogReplay replay, int log) throws IOException {
         if (effects == null) {
             return;
         }
+        String group = timeline.logs().get(log).group();
+        discarded = discarded == null ? reader.archive.discardedOf(cut.interval()) : discarded;
         try {
-            effects.addAfterCut(replay, group, entry -> reader.reached("Listing the later effects of", group, entry));
+            effects.addAfterCut(
+                    replay,
+                    group,
+                    discarded,
+                    log,
+                    entry -> reader.reached("Listing the later effects of", group, entry));
         } catch (DamagedFile damaged) {
             warnings.add(damaged.getMessage() + " The backup does not need it, but the list of effects ends there.");
         }

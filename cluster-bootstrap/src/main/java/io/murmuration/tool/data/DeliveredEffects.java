@@ -10,6 +10,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.data.archive.Cut;
 import io.murmuration.data.archive.DamagedFile;
+import io.murmuration.data.archive.Discarded;
 import io.murmuration.data.archive.Interval;
 import io.murmuration.data.archive.LaterEffects;
 import io.murmuration.data.archive.LaterEffects.Found;
@@ -33,13 +34,16 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +54,9 @@ final class DeliveredEffects implements Closeable {
 
     /** Keeps an outcome within one request of {@code release --outcomes}. */
     private static final int RESULT_BYTES_MAX = 32 << 10;
+
+    /** Stands for the interval of a log that a damaged file has ended early. */
+    private static final int DAMAGED = -1;
 
     /** What the restored service does about an effect. */
     enum Origin {
@@ -74,6 +81,28 @@ final class DeliveredEffects implements Closeable {
     /** Where a group is cut. */
     private record End(UUID group, long index, LogTime time) {}
 
+    /**
+     * A timer or effect that is pending where a log ends.
+     *
+     * @param afterMillis how long after the cut that is
+     * @param interval the number of its interval, or {@link #DAMAGED}
+     * @param horizonMillis how long ago that is
+     */
+    private record Work(long afterMillis, int interval, long dueInMillis, long horizonMillis, boolean held) {
+        String note() {
+            return "work " + afterMillis + " " + interval + " " + dueInMillis + " " + horizonMillis + " " + held;
+        }
+
+        static Work of(List<String> note) {
+            return new Work(
+                    Long.parseLong(note.get(1)),
+                    Integer.parseInt(note.get(2)),
+                    Long.parseLong(note.get(3)),
+                    Long.parseLong(note.get(4)),
+                    Boolean.parseBoolean(note.get(5)));
+        }
+    }
+
     private final Map<String, End> ends = new HashMap<>();
     private final UnaryOperator<String> groupOf;
     private final EffectLines lines;
@@ -87,6 +116,13 @@ final class DeliveredEffects implements Closeable {
     /** Whether the interval that is being listed ends without a hold. */
     private boolean unheld;
 
+    /** Whether each of its logs that has been listed begins with a hold. */
+    private boolean beganHeld;
+
+    /** The numbers of the intervals whose last hold is not known to have lasted while the archive lacks the log. */
+    private final Set<Integer> mayBeReleased = new HashSet<>();
+
+    private long undoneBefore;
     private long unknown;
     private long givenUp;
     private long dueTimers;
@@ -105,14 +141,15 @@ final class DeliveredEffects implements Closeable {
     }
 
     /** Continues a replay that has reached the cut, to the end of its log. */
-    void addAfterCut(LogReplay replay, String group, Consumer<Entry> progress) throws IOException {
+    void addAfterCut(LogReplay replay, String group, Discarded discarded, int log, Consumer<Entry> progress)
+            throws IOException {
         ends.put(
                 group,
                 new End(
                         replay.state().blueprint().id(),
                         replay.state().applied().index(),
                         replay.state().time()));
-        new LogListing(replay, group, true).run(progress);
+        new LogListing(replay, group, true, discarded, log).run(progress);
     }
 
     /** The listing of one log in one interval. */
@@ -121,10 +158,14 @@ final class DeliveredEffects implements Closeable {
         private final String group;
         private final boolean afterCut;
 
+        /** Whether an earlier restore may have undone the entry with an index already. */
+        private final LongPredicate wasUndone;
+
         /** Null for a shard of another layout. */
         private final @Nullable End end;
 
-        LogListing(LogReplay replay, String group, boolean afterCut) {
+        LogListing(LogReplay replay, String group, boolean afterCut, Discarded discarded, int log) {
+            this.wasUndone = index -> discarded.of(log, index) != Discarded.Fate.KEPT;
             this.replay = replay;
             this.group = group;
             this.afterCut = afterCut;
@@ -133,31 +174,35 @@ final class DeliveredEffects implements Closeable {
 
         void run(Consumer<Entry> progress) throws IOException {
             LaterEffects later = new LaterEffects(replay, afterCut, origins, DeliveredEffects::isMail, this);
+            beganHeld &= later.isHeld(HeldWork.EFFECTS);
+            boolean whole = false;
             try {
                 later.run(progress);
+                whole = true;
             } finally {
-                // A timer that fires while effects are held reaches no receiver.
-                unheld |= !later.isHeld(HeldWork.EFFECTS);
-                if (!later.isHeld(HeldWork.EFFECTS)) {
-                    listUncovered(later);
-                }
+                unheld |= !whole || !later.isHeld(HeldWork.EFFECTS);
+                listUncovered(later, whole ? gapsMillis.size() : DAMAGED);
             }
         }
 
         /** Pending work can lead to an effect of any entity in any shard. */
-        private void listUncovered(LaterEffects later) {
+        private void listUncovered(LaterEffects later, int interval) {
             LogTime now = replay.state().time();
             long since = System.currentTimeMillis() - now.clockMillis();
             behindMillis = Math.max(behindMillis, -since);
             long horizon = Math.max(0, since) + CLOCK_MILLIS;
             long after =
                     sinceCut(end == null ? ends.values().iterator().next() : end, now.elapsedMillis(), now.millis());
+            boolean held = later.isHeld(HeldWork.EFFECTS);
             if (replay.state().managed().effects.count() > 0) {
-                lines.postpone("", "work " + after + " " + gapsMillis.size() + " 0 " + horizon);
+                lines.postpone("", new Work(after, interval, 0, horizon, held).note());
             }
-            if (!later.isHeld(HeldWork.TIMERS)) {
-                later.dueWithin(horizon, timer -> due(timer, after, horizon));
-            }
+            // A timer that fires while effects are held reaches no receiver.
+            boolean timersHeld = held || later.isHeld(HeldWork.TIMERS);
+            later.dueWithin(horizon, timer -> {
+                long dueIn = timer.dueInMillis(now.elapsedMillis(), now.clockMillis());
+                due(timer, new Work(after, interval, dueIn, horizon, timersHeld));
+            });
         }
 
         @Override
@@ -246,6 +291,10 @@ final class DeliveredEffects implements Closeable {
                     line.put("delivered", ArchiveTimes.format(found.endedMillis()));
                 }
             }
+            if (wasUndone.test(effect.index())) {
+                undoneBefore++;
+                line.put("undoneBefore", true);
+            }
             if (found.cause() != null) {
                 line.put("cause", found.cause().toString());
             }
@@ -265,18 +314,15 @@ final class DeliveredEffects implements Closeable {
             lines.add(values.show(timer.command(), line).toString(), Advice.MANUAL, null);
         }
 
-        private void due(ManagedState.Timer timer, long afterMillis, long horizonMillis) {
+        private void due(ManagedState.Timer timer, Work work) {
             LogTime now = replay.state().time();
-            long dueIn = timer.dueInMillis(now.elapsedMillis(), now.clockMillis());
             // Readers take the id of every line that is not a discard for a UUID.
             ObjectNode line = lineOf(
                             group, ListedOutcome.ofTimer(timer.key()).toString(), Origin.TIMER, Outcome.UNKNOWN)
                     .put("timer", true)
                     .put("key", ManagedState.Timer.idOf(timer.key()))
-                    .put("due", ArchiveTimes.format(now.clockMillis() + dueIn));
-            lines.postpone(
-                    values.show(timer.command(), line).toString(),
-                    "work " + afterMillis + " " + gapsMillis.size() + " " + dueIn + " " + horizonMillis);
+                    .put("due", ArchiveTimes.format(now.clockMillis() + work.dueInMillis()));
+            lines.postpone(values.show(timer.command(), line).toString(), work.note());
         }
 
         /** This restore undoes the storing of an earlier list. That of a later timeline has other lines already. */
@@ -317,8 +363,11 @@ final class DeliveredEffects implements Closeable {
     /**
      * Continues the list through the intervals that follow the cut's, ends it, and returns the last interval. A damaged
      * file shortens the list, but does not fail the restore.
+     *
+     * @param holdLasts whether a hold with which the archive ends is taken to be still in force
      */
-    Interval addLaterIntervals(ArchiveReader reader, Cut cut, List<String> warnings) throws IOException {
+    Interval addLaterIntervals(ArchiveReader reader, Cut cut, boolean holdLasts, List<String> warnings)
+            throws IOException {
         Interval ofCut = cut.interval();
         Instant time = Collections.min(List.of(cut.time(), ofCut.until()));
         Interval last = ofCut;
@@ -338,13 +387,21 @@ final class DeliveredEffects implements Closeable {
             }
             gapsMillis.add(Duration.between(last.until(), later.from()).toMillis());
             unheld = false;
+            beganHeld = true;
             addInterval(reader, later, warnings);
+            if (!beganHeld || sameGroups(last, later)) {
+                mayBeReleased.add(gapsMillis.size() - 1);
+            }
             last = later;
+        }
+        if (!holdLasts) {
+            mayBeReleased.add(gapsMillis.size());
         }
         lines.resume(this::addPostponed);
         if (uncoveredMillis >= 0) {
             new TreeMap<>(ends).forEach(this::addUncovered);
         }
+        addEnd(ofCut.timeline().logs().get(0).group());
         warn(last, warnings);
         return last;
     }
@@ -354,13 +411,16 @@ final class DeliveredEffects implements Closeable {
     }
 
     private void addInterval(ArchiveReader reader, Interval interval, List<String> warnings) throws IOException {
+        Discarded discarded = null;
         for (int log = 0; log < interval.timeline().logs().size(); log++) {
             String group = interval.timeline().logs().get(log).group();
             try (LogReplay replay = reader.replay(interval, interval.baseAt(interval.from()), log)) {
-                new LogListing(replay, group, false)
+                discarded = discarded == null ? reader.archive.discardedOf(interval) : discarded;
+                new LogListing(replay, group, false, discarded, log)
                         .run(entry -> reader.reached("Listing the later effects of", group, entry));
             } catch (DamagedFile damaged) {
                 unheld = true;
+                beganHeld = false;
                 warnings.add(damaged.getMessage() + " The backup does not need it, but the list lacks later effects of "
                         + group + " in timeline " + interval.name() + ".");
             }
@@ -369,20 +429,22 @@ final class DeliveredEffects implements Closeable {
 
     private void addPostponed(String fields, String note) {
         List<String> words = List.of(note.split(" ", -1));
-        long number = Long.parseLong(words.get(3));
         if (words.get(0).equals("sent")) {
-            Source.Dependency sender = new Source.Dependency(UUID.fromString(words.get(2)), number);
+            Source.Dependency sender =
+                    new Source.Dependency(UUID.fromString(words.get(2)), Long.parseLong(words.get(3)));
             lines.add(fields, Objects.requireNonNull(ListedOutcome.parse(words.get(1))), origins.resolve(sender));
             return;
         }
-        long after = Long.parseLong(words.get(1));
-        int interval = Integer.parseInt(words.get(2));
-        long uncovered =
-                interval == gapsMillis.size() ? Long.parseLong(words.get(4)) : gapsMillis.get(interval) + CLOCK_MILLIS;
-        if (number > uncovered) {
+        Work work = Work.of(words);
+        int interval = work.interval();
+        long uncovered = interval == DAMAGED || interval == gapsMillis.size()
+                ? work.horizonMillis()
+                : gapsMillis.get(interval) + CLOCK_MILLIS;
+        if (work.dueInMillis() > uncovered
+                || (work.held() && interval != DAMAGED && !mayBeReleased.contains(interval))) {
             return;
         }
-        uncoveredMillis = Math.max(uncoveredMillis, after + Math.max(0, uncovered));
+        uncoveredMillis = Math.max(uncoveredMillis, work.afterMillis() + Math.max(0, uncovered));
         if (!fields.isEmpty()) {
             dueTimers++;
             lines.add(fields, Advice.DECIDE, null);
@@ -393,6 +455,15 @@ final class DeliveredEffects implements Closeable {
         ListedOutcome outcome = ListedOutcome.uncovered(end.group(), end.index(), uncoveredMillis);
         ObjectNode line = lineOf(group, outcome.id().toString(), Origin.UNKNOWN, Outcome.UNKNOWN);
         lines.add(line.put("uncovered", true).toString(), Advice.DECIDE, outcome);
+    }
+
+    private void addEnd(String firstGroup) {
+        ObjectNode line = lineOf(firstGroup, new UUID(0, 0).toString(), Origin.UNKNOWN, Outcome.UNKNOWN);
+        ObjectNode cuts = line.putObject("end");
+        new TreeMap<>(ends)
+                .forEach((group, end) -> cuts.put(
+                        group, ListedOutcome.naming(end.group(), end.index()).text()));
+        lines.end(line);
     }
 
     private static ObjectNode lineOf(String group, String id, Origin origin, Outcome outcome) {
@@ -449,6 +520,9 @@ final class DeliveredEffects implements Closeable {
         } else if (unheld) {
             output.line("The service was not held when the archive ended, so any later effects are not listed.");
         }
+        if (!unheld) {
+            output.line("The archive ends during a hold. If that has been released since, later effects are missing.");
+        }
         if (Arrays.stream(Advice.values()).anyMatch(advice -> lines.count(advice) > 0)) {
             output.line("They are listed in %s, each with its outcome and advice:", list);
         }
@@ -458,6 +532,7 @@ final class DeliveredEffects implements Closeable {
             output.line("    So does any unlisted effect, except a caller's, for as long as the archive lacks.");
         }
         advise(output, Advice.REVERSE, "the restored state does not know of them, so reverse them if necessary.");
+        line(output, undoneBefore, "are marked undoneBefore: after an earlier restore, you may have reversed them.");
         advise(output, Advice.NONE, "they are delivered again with the same ids.");
         advise(output, Advice.MANUAL, "compare them with the held work before you release it.");
     }

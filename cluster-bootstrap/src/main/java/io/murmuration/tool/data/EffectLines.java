@@ -74,6 +74,11 @@ final class EffectLines implements Closeable {
                 fields.substring(0, fields.length() - 1) + "," + more.toString().substring(1));
     }
 
+    /** Ends the list with a line that stands for no effect, so that a copy which was cut off can be told. */
+    void end(ObjectNode fields) {
+        write(out, fields.put("advice", Advice.NONE.label()).toString());
+    }
+
     /** Keeps a line on disk until {@link #resume}, with a note of one line. */
     void postpone(String fields, String note) {
         write(postponed, note + "\n" + fields);

@@ -82,7 +82,7 @@ public final class TimeRestore {
 
     /** Runs {@code restore --until}. */
     public void run(Path archive, Output output) {
-        Written written = writeBackup(archive, null, output);
+        Written written = writeBackup(archive, null, true, output);
         new RestoreSteps(written, null, RestoreSteps.ANY_URL, false).report(output, written.json());
         output.document(written.json());
     }
@@ -107,8 +107,12 @@ public final class TimeRestore {
         });
     }
 
-    /** Writes the backup and its list, and prints what they hold. Without hosts, it finds those in the archive. */
-    Written writeBackup(Path archive, @Nullable Hosts known, Output output) {
+    /**
+     * Writes the backup and its list, and prints what they hold. Without hosts, it finds those in the archive.
+     *
+     * @param holdLasts whether a hold with which the archive ends is taken to be still in force
+     */
+    Written writeBackup(Path archive, @Nullable Hosts known, boolean holdLasts, Output output) {
         Path target = target();
         RestoreTarget time = time();
         Path effects = target.resolveSibling(target.getFileName() + EFFECTS_SUFFIX);
@@ -119,7 +123,7 @@ public final class TimeRestore {
                 Path list = staging.directory().resolve("effects");
                 Result result = reader.avoidingDamage(() -> {
                     staging.clear();
-                    return write(reader, time, backup, Staging.newFile(list));
+                    return write(reader, time, backup, Staging.newFile(list), holdLasts);
                 });
                 Interval interval = result.cut().interval();
                 Hosts hosts = known != null ? known : reader.avoidingDamage(() -> Hosts.in(reader, interval));
@@ -180,7 +184,8 @@ public final class TimeRestore {
         return CommandException.unusable("--out is \"" + target + "\". Name a path that does not exist yet.");
     }
 
-    private Result write(ArchiveReader reader, RestoreTarget time, Path file, Path list) throws IOException {
+    private Result write(ArchiveReader reader, RestoreTarget time, Path file, Path list, boolean holdLasts)
+            throws IOException {
         Cut cut = time.cutIn(reader.archive, timeline);
         List<String> warnings = time.warnings(reader.archive, cut);
         try (DeliveredEffects effects =
@@ -188,7 +193,7 @@ public final class TimeRestore {
             CutBackup backup = new CutBackup(reader, cut, effects, isUndo);
             backup.writeTo(file);
             warnings.addAll(backup.warnings);
-            Interval listed = effects.addLaterIntervals(reader, cut, warnings);
+            Interval listed = effects.addLaterIntervals(reader, cut, holdLasts, warnings);
             reader.archive.problems().forEach(each -> warnings.add("The archive is damaged or incomplete: " + each));
             if (effects.count(Origin.DISCARDED) > 0) {
                 warnings.add("Timers and effects that an operator has discarded after the time can be pending again: "

@@ -81,7 +81,7 @@ public final class UndoCommand extends RemoteCommand {
                 holdAndAwait(old);
             }
             Hosts running = old == null ? null : old.hosts(timeline.replicationFactor());
-            TimeRestore.Written written = restore.writeBackup(archive, running, output);
+            TimeRestore.Written written = restore.writeBackup(archive, running, old != null, output);
             report(written, old != null);
             return ExitCodes.FINE;
         } catch (CommandException failure) {

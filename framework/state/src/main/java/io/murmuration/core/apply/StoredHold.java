@@ -62,7 +62,8 @@ public final class StoredHold {
         if (!holds && awaitsList && HeldWork.ofBits(named).contains(HeldWork.EFFECTS)) {
             return new Reply.Declined("The group was restored by an undo, and would deliver effects a second time."
                     + " Add --outcomes with the file BACKUP.effects.jsonl. If that is lost, write it again with"
-                    + " restore --until and the same time. To accept the repetitions, name an empty file.");
+                    + " restore, the same --until and the --timeline that the undo has printed. To accept the"
+                    + " repetitions, add --outcomes none.");
         }
         kinds = HeldWork.ofBits(holds ? HeldWork.bits(kinds) | named : HeldWork.bits(kinds) & ~named);
         request = index;

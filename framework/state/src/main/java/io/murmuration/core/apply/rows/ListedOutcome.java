@@ -71,6 +71,12 @@ public record ListedOutcome(
                 null);
     }
 
+    /** Only names the backup of a list, so that a group can refuse the list. Its index keeps it from being stored. */
+    public static ListedOutcome naming(UUID restoredFrom, long cut) {
+        UUID id = hash(new Digest().octet(6).uuid(restoredFrom).number(cut));
+        return new ListedOutcome(restoredFrom, cut, id, id, 0, id, id, id, 0, Certainty.UNKNOWN, null);
+    }
+
     boolean isUncovered() {
         return identity.equals(UNCOVERED);
     }
