@@ -20,6 +20,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -209,6 +210,42 @@ public final class OneNodeIT {
 
         assertFilled(bank);
         assertHealthyOnOneNode();
+    }
+
+    @Test
+    void aTimeBeforeTheGrowthIsRestoredOnTwoNodesAndGrowsAgain() throws Exception {
+        definition = resharded();
+        ShardedService bank = start("n1", "--bootstrap");
+        fill(bank);
+        Path archive = root.resolve("archive");
+        ArchiveFollower follower = new ArchiveFollower(nodes, "n1", archive, "--discover");
+        try {
+            follower.awaitNow();
+            Instant before = Instant.now();
+            follower.awaitNow();
+            result(bank.ask(new Deposit("a0", 666), LONG));
+            grow();
+            nodes.run("n2", "undo --discover", archive, "--until", before, "--out", backup())
+                    .exits(0);
+        } finally {
+            follower.stop();
+        }
+
+        List.of(ALL.split(",", -1)).forEach(nodes::stop);
+        for (String name : List.of("n2", "n3")) {
+            String directory = "--data-dir=" + copy() + name;
+            CommandRun.of("restore", backup(), directory, "--node", name, "--members=n2,n3", "--fewer-nodes")
+                    .exits(0);
+            bank = start(name, "--data-dir", copy() + name, "--members", ALL, NEVER);
+        }
+        assertFilled(bank);
+        nodes.run("n2", "release --confirm bank --outcomes", backup() + ".effects.jsonl")
+                .exits(0);
+        start("n1", "--data-dir", copy() + "n1", "--members", ALL, NEVER);
+
+        JsonNode shards =
+                nodes.run("n2", "shards --wait --json --timeout 3m").exits(0).json();
+        assertThat(shards.findValues("voters")).hasSize(3).allMatch(voters -> voters.size() == 3);
     }
 
     @Test

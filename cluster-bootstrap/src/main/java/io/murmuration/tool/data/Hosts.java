@@ -32,16 +32,12 @@ record Hosts(SortedMap<String, String> zones) {
         return new Hosts(zones);
     }
 
-    /** A restored shard waits for all its members, so nodes that are dead or leaving count only if they are needed. */
-    static Hosts of(ServicePlacement placement, int replicationFactor) {
+    /** A restored shard waits for all its members, so nodes that are dead or leaving do not count. */
+    static Hosts of(ServicePlacement placement) {
         SortedMap<String, String> zones = new TreeMap<>();
         List<String> staying = List.of(NodeState.UP.name(), NodeState.UNREACHABLE.name());
         placement.nodes().stream()
                 .filter(node -> staying.contains(node.state()))
-                .forEach(node -> zones.put(node.name(), node.zone()));
-        placement.nodes().stream()
-                .sorted(Comparator.comparing(ServicePlacement.Node::replicas).reversed())
-                .takeWhile(node -> zones.size() < replicationFactor)
                 .forEach(node -> zones.put(node.name(), node.zone()));
         return new Hosts(zones);
     }

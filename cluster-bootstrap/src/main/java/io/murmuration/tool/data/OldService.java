@@ -147,17 +147,17 @@ final class OldService {
         });
     }
 
-    /** Null if the placement group does not answer. */
+    /** Null if the placement group does not answer, or names no node. */
     @Nullable
-    Hosts hosts(int replicationFactor) {
+    Hosts hosts() {
         Target replica = replicas.get(0);
         if (!timeline.isSharded()) {
             return Hosts.named(replica.status().members());
         }
         try {
-            return Hosts.of(
-                    replica.node().get("services/" + timeline.name(), ServicePlacement.class, command.statusTimeout()),
-                    replicationFactor);
+            Hosts staying = Hosts.of(
+                    replica.node().get("services/" + timeline.name(), ServicePlacement.class, command.statusTimeout()));
+            return staying.names().isEmpty() ? null : staying;
         } catch (CommandException unavailable) {
             return null;
         }

@@ -80,7 +80,7 @@ public final class UndoCommand extends RemoteCommand {
             if (old != null) {
                 holdAndAwait(old);
             }
-            Hosts running = old == null ? null : old.hosts(timeline.replicationFactor());
+            Hosts running = old == null ? null : old.hosts();
             TimeRestore.Written written = restore.writeBackup(archive, running, old != null, output);
             report(written, old != null);
             return ExitCodes.FINE;

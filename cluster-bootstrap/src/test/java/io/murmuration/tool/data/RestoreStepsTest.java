@@ -32,9 +32,8 @@ final class RestoreStepsTest {
     }
 
     @Test
-    void deadAndDrainedNodesAreMembersOnlyIfTheReplicationFactorNeedsThem() {
-        assertThat(hosts(2).names()).containsExactly("a", "b");
-        assertThat(hosts(3).names()).containsExactly("a", "b", "d");
+    void deadAndDrainedNodesAreNoMembersBecauseTheServiceWouldWaitForThem() {
+        assertThat(hosts().names()).containsExactly("a", "b");
     }
 
     @Test
@@ -64,10 +63,8 @@ final class RestoreStepsTest {
         assertThat(json.findValuesAsText("step")).endsWith("compare", "restart");
     }
 
-    private static Hosts hosts(int replicationFactor) {
-        return Hosts.of(
-                new ServicePlacement("shop", 3, true, null, 0, 0, List.of(), NODES, List.of(), List.of()),
-                replicationFactor);
+    private static Hosts hosts() {
+        return Hosts.of(new ServicePlacement("shop", 3, true, null, 0, 0, List.of(), NODES, List.of(), List.of()));
     }
 
     private String print(boolean storesHold, boolean held, boolean staysBelowLevel8) {
@@ -76,7 +73,7 @@ final class RestoreStepsTest {
         new CommandLine(printer).setOut(new PrintWriter(text, true));
         Layout layout = new Layout("shop", 2, 2, Partitions.NONE);
         var written = new TimeRestore.Written(
-                Path.of("/it's/$x"), Path.of("/list"), layout, hosts(2), storesHold, held, json);
+                Path.of("/it's/$x"), Path.of("/list"), layout, hosts(), storesHold, held, json);
         new RestoreSteps(written, "/data/{node}", RestoreSteps.ANY_URL, staysBelowLevel8).report(printer.output, json);
         return text.toString();
     }
