@@ -107,7 +107,7 @@ public final class Expiry {
                 oldest == null ? 0 : now - oldest.elapsedMillis(),
                 state.sessions().repliesWithData(),
                 managed.timers.count(),
-                managed.effects.count(),
+                managed.effects.count() + managed.outcomes.unusedCount(),
                 false);
     }
 }

@@ -492,6 +492,18 @@ class ListedOutcomesTest {
     }
 
     @Test
+    void aPurgeCountsAnOutcomeUntilItsResultIsGone() {
+        leader.ask(null, new Subscribe("ann", 10, 1, MINUTE));
+        listCharge("ann", 10, Certainty.REPEATS);
+        release();
+        assertThat(leader.machine.appliedState().expiry().holders().effects()).isOne();
+
+        leader.skip(MINUTE.multipliedBy(2));
+
+        assertThat(leader.machine.appliedState().expiry().holders().effects()).isZero();
+    }
+
+    @Test
     void aHandlerThatReturnsItsEffectIsToldFromASentCommand() {
         leader.intervene(Kind.RELEASE, "timers,effects");
         leader.ask(null, new Order("ann", 10, Duration.ZERO));

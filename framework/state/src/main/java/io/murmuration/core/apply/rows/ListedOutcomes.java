@@ -413,6 +413,11 @@ public final class ListedOutcomes {
         saveSummary();
     }
 
+    /** The number of outcomes that are not used up, and so still hold their results. */
+    public long unusedCount() {
+        return summary().unused;
+    }
+
     /** The number of undone effects that the group has not repeated until their list has expired. */
     public long unrepeatedCount() {
         return summary().hasExpired() ? summary().unused : 0;
