@@ -80,7 +80,7 @@ final class UndoIT {
     private boolean sharded;
     private ArchiveFollower follower;
 
-    private static StateMachine<Entities<Plan>> machine() {
+    static StateMachine<Entities<Plan>> machine() {
         return Entities.startingFrom(new Plan(0, 1), Change.class, Change::id)
                 .on(Subscribe.class, (plan, it, meta) -> Applied.of(plan).schedule("renew", PERIOD, new Renew(it.id())))
                 .on(
@@ -176,6 +176,9 @@ final class UndoIT {
                 .json();
         int lastOldPeriod = periodsOf("ann").size();
         stopNodes();
+        String definition = "--definition=" + getClass().getName() + ".machine";
+        CommandRun export = CommandRun.of("export", backup(), "--out", root.resolve("export"), definition);
+        assertThat(export.exits(0).err()).contains("cannot take the list of effects");
         run(undone.at("/steps/1/lines/0/line").asText());
         start(node -> List.of("--data-dir", root.resolve("new").toString()));
         follower.awaitNow();

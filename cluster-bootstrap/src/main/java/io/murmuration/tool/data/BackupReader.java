@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.actor.StoredForms.SnapshotHead;
 import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.apply.StoredHold;
 import io.murmuration.core.apply.feed.EventRow;
 import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.feed.FeedTable;
@@ -197,7 +198,13 @@ final class BackupReader {
             if (outcomes > 0) {
                 lines.accept("Warning: " + shards.get(shard).info().group() + " still awaits the repetition of "
                         + outcomes + " effects that a restore has undone. Their outcomes are left out, so a service"
-                        + " that starts from this data delivers them again. Take the data once they have passed.");
+                        + " that starts from this data delivers them again. Take the data once they have passed, or"
+                        + " once you have discarded those that explain reports as EFFECTS_NOT_REPEATED.");
+            }
+            if ((managed.held() & StoredHold.AWAITS_LIST) != 0) {
+                lines.accept("Warning: " + shards.get(shard).info().group() + " is from an undo. A service that starts"
+                        + " from this data cannot take the list of effects, so it delivers them again. To avoid that,"
+                        + " complete the undo first, and take a new backup once the list has expired.");
             }
         }
     }

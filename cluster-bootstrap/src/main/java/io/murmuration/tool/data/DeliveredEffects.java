@@ -493,6 +493,10 @@ final class DeliveredEffects implements Closeable {
         }
     }
 
+    boolean endsHeld() {
+        return !unheld;
+    }
+
     long count(Origin origin) {
         return counts.getOrDefault(origin, 0L);
     }
@@ -519,9 +523,6 @@ final class DeliveredEffects implements Closeable {
             output.line("The outcome is unknown for %,d pending effects and %,d due timers.", unknown, dueTimers);
         } else if (unheld) {
             output.line("The service was not held when the archive ended, so any later effects are not listed.");
-        }
-        if (!unheld) {
-            output.line("The archive ends during a hold. If that has been released since, later effects are missing.");
         }
         if (Arrays.stream(Advice.values()).anyMatch(advice -> lines.count(advice) > 0)) {
             output.line("They are listed in %s, each with its outcome and advice:", list);

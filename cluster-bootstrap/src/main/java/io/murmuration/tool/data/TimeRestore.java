@@ -137,6 +137,9 @@ public final class TimeRestore {
                 staging.publish(list, effects);
                 staging.publish(backup, target);
                 print(result, target, effects, output);
+                if (!isUndo && result.effects().endsHeld()) {
+                    output.line("The archive ends during a hold. If that was released later, the list lacks effects.");
+                }
                 Layout layout = ArchiveReader.layoutOf(interval.timeline());
                 ObjectNode json = json(result, target, effects);
                 return new Written(
