@@ -17,6 +17,7 @@ import io.murmuration.codec.cbor.Migration;
 import io.murmuration.codec.cbor.ReachableClasses;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.PartNames;
 import io.murmuration.machine.internal.StoredRelations;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
@@ -59,6 +60,9 @@ final class TypeParts {
     private final Set<String> tables;
     private final Map<String, JavaType> rows;
     private final Map<String, List<JavaType>> outputs;
+    /** The classes that migrations rename, by the Java names of their results. */
+    private final Map<String, Set<String>> renamed = new HashMap<>();
+
     private final FieldTypes forms = new FieldTypes(this::formOf);
     private final Map<Class<?>, String> classForms = new ConcurrentHashMap<>();
 
@@ -72,7 +76,11 @@ final class TypeParts {
     TypeParts(CborSerializer cbor, Set<Class<?>> types, GroupTypes group, TypeShapes shapes) {
         this.tables = group.tables();
         this.rows = group.rows;
-        this.outputs = group.hasEntities() ? group.outputs : Map.of();
+        this.outputs = new HashMap<>();
+        if (group.hasEntities()) {
+            outputs.put("effect", List.of()); // Unlike events, effects are read without a declaration of any.
+            outputs.putAll(group.outputs);
+        }
         this.aliases = cbor.aliases();
         this.types = types;
         this.dataClasses =
@@ -83,7 +91,10 @@ final class TypeParts {
             for (int from = 1; migration.current() > 1 && from <= migration.current(); from++) {
                 results.add(migration.className(from));
             }
-            String version = "@" + aliases.names(migration.type()).get(0).hashCode() + "." + migration.current();
+            results.forEach(result ->
+                    renamed.computeIfAbsent(result, any -> new HashSet<>()).add(migration.type()));
+            String version =
+                    PartNames.ofMigration(aliases.names(migration.type()).get(0), "" + migration.current());
             types.stream()
                     .filter(type -> results.contains(type.getName()))
                     .flatMap(type -> ReachableClasses.from(cbor.mapper().constructType(type)).stream())
@@ -224,6 +235,14 @@ final class TypeParts {
         }
         rows.forEach((table, type) -> ROWS.declare(placeOfRows(table), type, parts));
         outputs.forEach((use, all) -> all.forEach(type -> ROWS.declare(placeOfOutputs(use), type, parts)));
+        outputs.keySet().forEach(use -> {
+            parts.add(nameOfOutput(use, ""));
+            classesOf(use)
+                    .map(Class::getName)
+                    .flatMap(type -> Stream.concat(Stream.of(type), renamed.getOrDefault(type, Set.of()).stream()))
+                    .flatMap(type -> aliases.names(type).stream())
+                    .forEach(type -> parts.add(nameOfOutput(use, type)));
+        });
         return Set.copyOf(parts);
     }
 
@@ -231,16 +250,35 @@ final class TypeParts {
         return rows.containsKey(table) ? ROWS.ownForm(placeOfRows(table), rows.get(table)) : List.of();
     }
 
-    /** The form of an effect or event whose class is the JDK's. A manifest names any other. */
+    /**
+     * What a member needs to take a value as an effect or event: the form of a class of the JDK, and the declaration of
+     * any other class. Knowing its manifest is not enough, because the member may have it only as a reply or a row.
+     */
     List<String> ofOutput(String use, Object value) {
-        return outputs.getOrDefault(use, List.of()).stream()
+        Stream<String> bare = outputs.getOrDefault(use, List.of()).stream()
                 .filter(type -> InstanceFields.isJdk(type.getRawClass()) && type.isTypeOrSuperTypeOf(value.getClass()))
-                .flatMap(type -> ROWS.ownForm(placeOfOutputs(use), type).stream())
+                .flatMap(type -> ROWS.ownForm(placeOfOutputs(use), type).stream());
+        return Stream.concat(
+                        bare,
+                        classesOf(use)
+                                .filter(type -> type.isInstance(value))
+                                .map(type -> nameOfOutput(use, aliases.stored(type))))
                 .toList();
     }
 
+    private Stream<Class<?>> classesOf(String use) {
+        return outputs.getOrDefault(use, List.of()).stream()
+                .<Class<?>>map(JavaType::getRawClass)
+                .filter(type -> !InstanceFields.isJdk(type))
+                .flatMap(type -> SealedTypes.members(type).stream());
+    }
+
+    private static String nameOfOutput(String use, String type) {
+        return "an " + use + Codec.PART_SEPARATOR + type;
+    }
+
     private static String placeOfOutputs(String use) {
-        return "an " + use + Codec.PART_SEPARATOR + "value";
+        return nameOfOutput(use, "value");
     }
 
     private static String placeOfRows(String table) {

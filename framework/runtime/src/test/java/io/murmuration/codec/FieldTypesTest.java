@@ -172,7 +172,7 @@ final class FieldTypesTest {
                     .noneMatch(narrow.typeParts()::contains)
                     .noneMatch(PartNames::isOfClass);
             assertThat(records.partsOfOutput(records.encode(new Before.Tag("a")), event))
-                    .isEmpty();
+                    .noneMatch(PartNames::isForm);
         }
     }
 

@@ -9,11 +9,14 @@ import io.murmuration.core.model.Quorum;
 import io.murmuration.core.model.VoterTypes;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Tracks which of the leader's types and type parts the other members lack, according to their announcements. That
@@ -21,6 +24,9 @@ import java.util.function.Predicate;
  * it cannot decode. Not thread-safe.
  */
 final class PeerTypeSupport {
+    /** The name of a migration's version. */
+    private static final Pattern VERSION = Pattern.compile("([^@]+)@([0-9]+)");
+
 
     private final Set<String> own;
     private final Set<String> announced;
@@ -47,6 +53,7 @@ final class PeerTypeSupport {
                 lacks.add(name);
             }
         }
+        lacks.addAll(lackedBeforeMigrations(names));
         // It may ignore the fields of a type that is plain here. The dry run compares them.
         names.stream()
                 .filter(VoterTypes::isFingerprint)
@@ -63,6 +70,44 @@ final class PeerTypeSupport {
         } else {
             lacking.put(peer, lacks);
         }
+    }
+
+    /**
+     * A migration gives each type within its class another prefix, also where that type occurs outside it. A member
+     * without the migration reads only those other occurrences, and converts nothing in them. Their parts are therefore
+     * compared under the member's prefix.
+     */
+    private Set<String> lackedBeforeMigrations(Set<String> names) {
+        List<String> unknown = own.stream()
+                .filter(name -> !names.contains(name))
+                .map(VERSION::matcher)
+                .filter(Matcher::matches)
+                .map(found -> PartNames.ofMigration(found.group(1), found.group(2)))
+                .toList();
+        if (unknown.isEmpty()) {
+            return Set.of();
+        }
+        Map<String, String> listings = new HashMap<>();
+        names.stream()
+                .filter(name -> !name.isEmpty() && name.indexOf(Codec.PART_SEPARATOR) == name.length() - 1)
+                .forEach(listing -> listings.put(typeOf(listing), listing));
+        Map<String, String> ownByTheirs = new HashMap<>();
+        for (String name : own) {
+            int end = name.indexOf(Codec.PART_SEPARATOR);
+            String listing = end < 0 ? null : listings.get(typeOf(name));
+            String prefix = name.substring(0, Math.max(0, end)) + "@";
+            if (listing != null && unknown.stream().anyMatch(version -> prefix.contains(version + "@"))) {
+                ownByTheirs.put(listing + name.substring(end + 1), name);
+            }
+        }
+        Set<String> forms = PartHashes.lacking(ownByTheirs.keySet(), names);
+        ownByTheirs.keySet().removeIf(name -> PartNames.isForm(name) ? !forms.contains(name) : names.contains(name));
+        return Set.copyOf(ownByTheirs.values());
+    }
+
+    /** The type of a part, without its migrations. */
+    private static String typeOf(String part) {
+        return part.substring(0, part.indexOf(Codec.PART_SEPARATOR)).split("@", -1)[0];
     }
 
     /** Whether a member lacks anything of this release, or has more. */

@@ -22,6 +22,11 @@ public final class PartNames {
         return place + ':' + form;
     }
 
+    /** What follows the name of each type that a version of a migration may convert. */
+    public static String ofMigration(String migrated, String version) {
+        return "@" + migrated.hashCode() + "." + version;
+    }
+
     /** Whether a name is that of a form, and not of a type, a field or a constant. */
     public static boolean isForm(String name) {
         int separator = name.indexOf(Codec.PART_SEPARATOR);

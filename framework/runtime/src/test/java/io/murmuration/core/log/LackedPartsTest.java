@@ -1,0 +1,171 @@
+package io.murmuration.core.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.Group;
+import io.murmuration.codec.GroupCodec;
+import io.murmuration.codec.Releases;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Peer;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.EntityBuilder;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.serialization.jackson.JacksonMigration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+/** What a leader finds lacking on a member, from the names that their real codecs announce. */
+@SuppressWarnings("SameNameButDifferent") // two releases of the same types
+final class LackedPartsTest {
+    private static final Releases RELEASES = new Releases();
+    private static final ActorSystem<Void> PLAIN = RELEASES.system("");
+    private static final Peer MEMBER = new Peer("n2", new UUID(0, 2));
+
+    static final class Before {
+        enum Tier {
+            BASIC
+        }
+
+        record Plan(Tier tier, int seats) {}
+
+        record Order(Plan plan) implements Command<Void> {}
+
+        record Choose(Plan plan) implements Command<Void> {}
+    }
+
+    static final class After {
+        enum Tier {
+            BASIC,
+            GOLD
+        }
+
+        record Plan(Tier tier, long seats) {}
+
+        record Order(Plan plan) implements Command<Void> {}
+
+        record Choose(Plan plan) implements Command<Void> {}
+    }
+
+    static final class Second extends JacksonMigration {
+        @Override
+        public int currentVersion() {
+            return 2;
+        }
+
+        @Override
+        public JsonNode transform(int from, JsonNode json) {
+            return json;
+        }
+    }
+
+    record Open(String key) implements Command<Receipt> {}
+
+    record Receipt(String key) {}
+
+    record Mail(String key) {}
+
+    @AfterAll
+    static void stop() {
+        RELEASES.close();
+    }
+
+    private static LogSettings settingsOf(Codec codec) {
+        var capabilities = new Capabilities(0, codec.typeParts(), any -> 0, codec::partsOf, Map.of());
+        return new LogSettings(Duration.ofSeconds(1), 1 << 20, 0, false, any -> true, codec.types(), capabilities);
+    }
+
+    private static Set<String> lacking(Codec leader, Set<String> used, Codec member) {
+        PeerTypeSupport support = new PeerTypeSupport(settingsOf(leader));
+        support.onAnnouncement(
+                MEMBER, CapabilityAnnouncement.of(settingsOf(member)).names());
+        Set<String> lacks = new HashSet<>(support.lackedBy(MEMBER));
+        lacks.retainAll(used);
+        return lacks;
+    }
+
+    private static <A extends Command<Void>, B extends Command<Void>> Codec withCommands(
+            ActorSystem<?> system, Class<A> first, Class<B> second) {
+        return GroupCodec.forGroup(
+                system,
+                Group.of(
+                        "g",
+                        Entities.startingFrom(0L, first, command -> "key")
+                                .on(first, (state, command, meta) -> Applied.of(state))
+                                .kind(
+                                        "others",
+                                        Entities.startingFrom(0L, second, command -> "key")
+                                                .on(second, (state, command, meta) -> Applied.of(state)))
+                                .build()));
+    }
+
+    @Test
+    void aTypeWithinAMigratedClassIsStillComparedElsewhere() {
+        Codec before = withCommands(PLAIN, Before.Order.class, Before.Choose.class);
+        Codec after = withCommands(
+                RELEASES.system(LackedPartsTest.class, "\"~After\" = \"~Before\"", "\"~After$Order\" = \"~Second\""),
+                After.Order.class,
+                After.Choose.class);
+
+        assertThat(List.of(
+                        new After.Plan(After.Tier.BASIC, 1),
+                        new After.Plan(After.Tier.GOLD, 1),
+                        new After.Plan(After.Tier.BASIC, 1L << 40)))
+                .map(plan -> after.partsOf(after.encode(new After.Choose(plan))))
+                .map(used -> lacking(after, used, before).size())
+                .containsExactly(0, 1, 1);
+        assertThat(lacking(before, before.typeParts(), after)).isEmpty();
+    }
+
+    private static EntityBuilder<Long> accounts() {
+        return Entities.startingFrom(0L, Open.class, Open::key)
+                .on(Open.class, (count, open, meta) -> Applied.of(count + 1, new Receipt(open.key())));
+    }
+
+    private static Codec emitting(Class<?>... effects) {
+        EntityBuilder<Long> builder = accounts();
+        List.of(effects).forEach(builder::emitting);
+        Group<?> group = Group.of("g", builder.build());
+        for (Class<?> effect : effects) {
+            group = group.handling(effect, (value, delivery) -> new CompletableFuture<>());
+        }
+        return GroupCodec.forGroup(PLAIN, group);
+    }
+
+    private static Codec publishing(Class<?> events) {
+        return GroupCodec.forGroup(
+                PLAIN,
+                Group.of(
+                        "g",
+                        accounts().publishing(events, Duration.ofDays(1), 1 << 20).build()));
+    }
+
+    @Test
+    void aMemberThatKnowsATypeMayStillLackItAsAnEffect() {
+        Codec leader = emitting(Mail.class, Receipt.class);
+        Set<String> used = leader.partsOfOutput(leader.encode(new Receipt("a")), false);
+
+        assertThat(lacking(leader, used, emitting(Receipt.class))).isEmpty();
+        assertThat(lacking(leader, used, emitting(Mail.class))).hasSize(1);
+        assertThat(lacking(leader, used, emitting())).hasSize(1);
+    }
+
+    @Test
+    void aMemberThatKnowsATypeMayStillLackItAsAnEvent() {
+        Codec leader = publishing(Receipt.class);
+        Set<String> used = leader.partsOfOutput(leader.encode(new Receipt("a")), true);
+
+        assertThat(lacking(leader, used, publishing(Receipt.class))).isEmpty();
+        assertThat(lacking(leader, used, emitting())).as("it reads no events").isEmpty();
+        assertThat(lacking(leader, used, publishing(Mail.class))).hasSize(1);
+    }
+}
