@@ -6,12 +6,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The digests of releases that a group has stored, so that it rebuilds an invalid index once for each. The text of both
- * cells has a line for each entry, with the digest, a space and the name.
+ * The digests of releases that a group has stored, so that it rebuilds an invalid index once per change. The text of
+ * both cells has a line for each entry, with the digest, a space and the name.
  *
  * @param members by node, the digest that each member has last announced. A group stores them from the first time that
  *     an index does not match
- * @param rebuilt by id, the digest for which the group has last rebuilt an index by itself
+ * @param rebuilt by id, the digest for which the group has rebuilt an index by itself since those last changed
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record ReleaseDigests(Map<String, String> members, Map<String, String> rebuilt) {
@@ -33,7 +33,11 @@ public record ReleaseDigests(Map<String, String> members, Map<String, String> re
         return digest.equals(rebuilt.get(id));
     }
 
+    /** A member has changed, and may spoil an index or repair its function, so each may be rebuilt again. */
     static void storeMembers(CellWriter writer, String text) {
+        if (writer.cells().cell(Space.SCHEMA.key(REBUILT)).exists()) {
+            writer.set(Space.SCHEMA.key(REBUILT), null);
+        }
         writer.set(Space.SCHEMA.key(MEMBERS), text.isEmpty() ? null : text);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.Wire;
+import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.machine.Command;
@@ -26,6 +27,7 @@ import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.node.Trace;
 import io.murmuration.testkit.sim.profile.FaultProfile;
 import io.murmuration.testkit.sim.profile.NodeLimits;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,6 +44,9 @@ final class RedeployedGroup extends EngineGroup {
     final List<Runnable> withheld = new ArrayList<>();
 
     boolean withholdsReports;
+
+    /** Whether the releases differ only in their resources, from a node's next start on. */
+    boolean sharesCode;
 
     private final ScenarioCalls calls = new ScenarioCalls();
     private final Map<SimNode, StateMachine<?>> deployed = new HashMap<>();
@@ -149,6 +154,19 @@ final class RedeployedGroup extends EngineGroup {
     @Override
     public StateMachine<?> machine(SimNode node) {
         return deployed.getOrDefault(node, group().machine());
+    }
+
+    @Override
+    public Codec codec(SimNode node) {
+        Codec own = super.codec(node);
+        Class<?>[] types = {Codec.class};
+        return !sharesCode
+                ? own
+                : (Codec) Proxy.newProxyInstance(
+                        Codec.class.getClassLoader(),
+                        types,
+                        (proxy, method, arguments) ->
+                                method.getName().equals("releaseDigest") ? "shared" : method.invoke(own, arguments));
     }
 
     @Override

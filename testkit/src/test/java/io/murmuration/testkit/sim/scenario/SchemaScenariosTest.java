@@ -22,6 +22,7 @@ import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.TableProfile;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +42,9 @@ final class SchemaScenariosTest {
             .droppingKind("alarms")
             .build();
 
-    private final RedeployedGroup group = new RedeployedGroup(THIRDS, HALVES, EVERY, UNINDEXED, DROPPING);
+    private int setting = 3;
+    private final StateMachine<?> unstable = indexing(() -> setting);
+    private final RedeployedGroup group = new RedeployedGroup(THIRDS, HALVES, EVERY, UNINDEXED, DROPPING, unstable);
 
     record Book(int opened) implements Batches.Small, TableProfile.FewEntities {}
 
@@ -76,7 +79,11 @@ final class SchemaScenariosTest {
     }
 
     private static StateMachine<?> indexing(int divisor) {
-        Index<Note, Boolean> round = NOTES.index("round", note -> note.number() % divisor == 0);
+        return indexing(() -> divisor);
+    }
+
+    private static StateMachine<?> indexing(IntSupplier divisor) {
+        Index<Note, Boolean> round = NOTES.index("round", note -> note.number() % divisor.getAsInt() == 0);
         return writing()
                 .index(round)
                 .pagingRows(
@@ -209,6 +216,34 @@ final class SchemaScenariosTest {
 
     @Test
     void aReleaseGetsOneRebuildWhoeverLeads() {
+        setting = 2;
+        group.deploy(unstable, group.nodes());
+        assertAllAnswer(2, 4, 6, 8);
+        group.snapshot();
+
+        setting = 4;
+        group.deploy(unstable, group.nodes());
+        group.pass(15);
+
+        assertRefuses(group.nodes(), "did not match its rows");
+        group.ask(REBUILD);
+        assertAllAnswer(4, 8);
+    }
+
+    @Test
+    void aChangedResourceCostsTheIndexOnlyAtTheEndOfItsRollout() {
+        group.sharesCode = true;
+        group.deploy(THIRDS, group.nodes());
+        group.pass(5);
+        group.deploy(HALVES, List.of(group.follower()));
+        group.pass(10);
+        assertThat(digests().rebuilt()).isEmpty();
+
+        aRolloutOfAChangedFunctionEndsInARebuild();
+    }
+
+    @Test
+    void aRollbackGetsAnotherRebuild() {
         group.deploy(HALVES, group.nodes());
         assertAllAnswer(2, 4, 6, 8);
         crash(group.follower());
@@ -217,10 +252,7 @@ final class SchemaScenariosTest {
         group.snapshot();
 
         group.deploy(HALVES, group.nodes());
-        group.pass(15);
 
-        assertRefuses(group.nodes(), "did not match its rows");
-        group.ask(REBUILD);
         assertAllAnswer(2, 4, 6, 8);
     }
 

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a group rebuilds an index by itself: it is invalid or does not match on some member, and all members
- * have the same release. That happens once for each release, because a function that is not deterministic would
- * otherwise be rebuilt for ever. Both facts are stored, so another leader decides alike.
+ * have the same release. That happens once until a member's release changes, because a function that is not
+ * deterministic would otherwise be rebuilt for ever. Both facts are stored, so another leader decides alike.
  */
 record IndexRebuilds(AppliedState<?> state, ReplicaSchema schema, SchemaReports reports) {
 
@@ -30,7 +30,7 @@ record IndexRebuilds(AppliedState<?> state, ReplicaSchema schema, SchemaReports 
         reports.stale(SchemaReport::mismatched, now).keySet().stream()
                 .filter(indices.maintained()::containsKey)
                 .forEach(broken::add);
-        broken.removeIf(id -> schema.digests().wasRebuilt(id, reports.ownDigest()));
+        broken.removeIf(id -> schema.digests().wasRebuilt(id, reports.ownCode()));
         return List.copyOf(broken);
     }
 
@@ -48,12 +48,22 @@ record IndexRebuilds(AppliedState<?> state, ReplicaSchema schema, SchemaReports 
         if (!announced.equals(stored)) {
             return ReleaseDigests.announced(announced);
         }
-        String own = reports.ownDigest();
-        boolean same = state.members().everyone().allMatch(peer -> own.equals(stored.get(peer.node())));
+        // A follower's mismatch may come from a changed resource that it alone has. The others still serve that index.
+        Set<String> maintained = schema.indices().maintained().keySet();
         return awaited.stream()
-                .filter(id -> same && !reports.anyLacks(id, now))
+                .filter(id -> allHave(maintained.contains(id) ? reports.ownDigest() : reports.ownCode() + ".", stored))
+                .filter(id -> !reports.anyLacks(id, now))
                 .findFirst()
-                .map(id -> new SchemaChange(SchemaChange.Step.REBUILD, id, own))
+                .map(id -> new SchemaChange(SchemaChange.Step.REBUILD, id, reports.ownCode()))
                 .orElse(null);
+    }
+
+    /** Whether the digests of all members begin like this node's, which must be known. */
+    private boolean allHave(String own, Map<String, String> stored) {
+        return !own.isEmpty()
+                && state.members().everyone().allMatch(peer -> {
+                    String digest = stored.get(peer.node());
+                    return digest != null && digest.startsWith(own);
+                });
     }
 }

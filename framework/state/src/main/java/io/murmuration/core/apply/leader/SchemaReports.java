@@ -89,8 +89,14 @@ final class SchemaReports {
         return schema.report(state.applied().index(), asks, ownDigest());
     }
 
-    /** Empty if it is unknown, or not needed. */
+    /** The digest of the code, a dot, and that of all else which an index function may read; or empty. */
     String ownDigest() {
+        String code = ownCode();
+        return code.isEmpty() ? "" : code + "." + state.blueprint().codec().decodingDigest();
+    }
+
+    /** Empty if it is unknown, or not needed. */
+    String ownCode() {
         return state.rules().storesDigests() && !schema.kinds().indexIds().isEmpty()
                 ? state.blueprint().codec().releaseDigest()
                 : "";
