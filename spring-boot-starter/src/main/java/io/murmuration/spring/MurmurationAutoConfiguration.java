@@ -54,7 +54,9 @@ public final class MurmurationAutoConfiguration {
         // A servlet filter may need the node first. The container's class loader stops before the node does.
         ClassLoader previous = ClassUtils.overrideThreadContextClassLoader(context.getClassLoader());
         try {
-            NodeOwner owner = new NodeOwner(EnvironmentSettings.read(context.getEnvironment(), fixed), context);
+            Config settings = EnvironmentSettings.read(context.getEnvironment(), fixed)
+                    .withFallback(EnvironmentSettings.digestOfOthers(context.getEnvironment()));
+            NodeOwner owner = new NodeOwner(settings, context);
             context.addApplicationListener(new ShutdownOrder(context, owner));
             return owner;
         } finally {

@@ -1,5 +1,7 @@
 package io.murmuration.spring.settings;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
@@ -17,6 +19,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -50,6 +53,10 @@ public final class EnvironmentSettings {
             "pekko.actor.serialization-identifiers",
             "pekko.actor.allow-java-serialization",
             "murmuration.feature-level-max");
+    private static final List<String> OF_THE_PROCESS = List.of(
+            StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
+            StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME,
+            "applicationInfo");
     private static final int NO_INDEX = -1;
     private static final Logger LOG = LoggerFactory.getLogger(EnvironmentSettings.class);
 
@@ -96,6 +103,27 @@ public final class EnvironmentSettings {
                 name -> DATA_PATHS.stream()
                         .map(KnownKeys::relaxed)
                         .anyMatch(KnownKeys.relaxed(name.replaceAll("[\\[\\]]", ""))::startsWith));
+    }
+
+    /**
+     * A setting that changes with the application's own properties. An index's function may read them, so a node must
+     * check its indices when they change. It sees the environment and the system properties by itself.
+     */
+    public static Config digestOfOthers(ConfigurableEnvironment environment) {
+        Map<String, String> all = new TreeMap<>();
+        environment.getPropertySources().forEach(source -> addOthers(source, all));
+        String digest = UUID.nameUUIDFromBytes(all.toString().getBytes(UTF_8)).toString();
+        return ConfigFactory.parseMap(Map.of("spring-properties-digest", digest));
+    }
+
+    private static void addOthers(PropertySource<?> source, Map<String, String> all) {
+        if (source instanceof CompositePropertySource composite) {
+            composite.getPropertySources().forEach(part -> addOthers(part, all));
+        } else if (source instanceof EnumerablePropertySource<?> listed && !OF_THE_PROCESS.contains(source.getName())) {
+            Stream.of(listed.getPropertyNames())
+                    .filter(name -> !PROPERTY.matcher(name).matches())
+                    .forEach(name -> all.putIfAbsent(name, String.valueOf(listed.getProperty(name))));
+        }
     }
 
     private static Config read(ConfigurableEnvironment environment, Config overrides, Predicate<String> wanted) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ByteArrayResource;
@@ -48,6 +49,21 @@ final class EnvironmentSettingsTest {
                 .load("application.yml", new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8)))
                 .forEach(environment.getPropertySources()::addLast);
         return EnvironmentSettings.read(environment, overrides);
+    }
+
+    private Config settingsOf(String region) throws IOException {
+        ConfigurableEnvironment environment = new AbstractEnvironment() {};
+        environment
+                .getPropertySources()
+                .addLast(new MapPropertySource("file", Map.of("shop.region", region)));
+        return NodeConfig.from(read(CLUSTER).withFallback(EnvironmentSettings.digestOfOthers(environment)))
+                .withoutPath("murmuration")
+                .withoutPath("pekko");
+    }
+
+    @Test
+    void theNodesSettingsChangeWithTheApplicationsOwnProperties() throws IOException {
+        assertThat(settingsOf("north")).isEqualTo(settingsOf("north")).isNotEqualTo(settingsOf("south"));
     }
 
     @Test

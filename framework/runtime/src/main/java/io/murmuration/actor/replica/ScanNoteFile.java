@@ -10,16 +10,19 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The {@link ScanNotes} of a group in {@code scans/GROUP} of the data directory. They need no fsync.
  *
- * <p>A note holds only under the application's settings with which it was written, because an index's function may read
- * them. They differ between nodes, so the digest of a release cannot cover them.
+ * <p>A note holds only under the application's settings and the environment with which it was written, because an
+ * index's function may read them. They differ between nodes, so the digest of a release cannot cover them.
  */
 record ScanNoteFile(Path file, String settingsHash) implements ScanNotes {
     static final String DIRECTORY = "scans";
@@ -31,16 +34,26 @@ record ScanNoteFile(Path file, String settingsHash) implements ScanNotes {
     private static final Set<String> NOT_THE_APPLICATIONS =
             Set.of("murmuration", "pekko", "java", "jdk", "sun", "os", "user", "config", "PID");
 
+    /** The variables of the framework, and those that shells, systemd and Kubernetes change at each start. */
+    private static final Pattern NOT_ITS_VARIABLES = Pattern.compile("(MURMURATION|SSH|XDG|SYSTEMD|WATCHDOG)_.*"
+            + "|_|SHLVL|OLDPWD|INVOCATION_ID|JOURNAL_STREAM|HOSTNAME|POD_IP");
+
     ScanNoteFile(Path file, Config config) {
-        this(file, hashOf(config.root()));
+        this(file, config, System.getenv());
     }
 
-    private static String hashOf(ConfigObject all) {
+    ScanNoteFile(Path file, Config config, Map<String, String> environment) {
+        this(file, hashOf(config.root(), environment));
+    }
+
+    private static String hashOf(ConfigObject all, Map<String, String> environment) {
+        Map<String, String> variables = new TreeMap<>(environment);
+        variables.keySet().removeIf(NOT_ITS_VARIABLES.asMatchPredicate());
         ConfigObject own = all;
         for (String key : NOT_THE_APPLICATIONS) {
             own = own.withoutKey(key);
         }
-        return UUID.nameUUIDFromBytes(own.render(ConfigRenderOptions.concise()).getBytes(UTF_8)) + "\n";
+        return UUID.nameUUIDFromBytes((own.render(ConfigRenderOptions.concise()) + variables).getBytes(UTF_8)) + "\n";
     }
 
     @Override

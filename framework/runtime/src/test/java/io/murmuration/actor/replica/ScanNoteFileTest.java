@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,5 +20,16 @@ final class ScanNoteFileTest {
         assertThat(south.read()).isEmpty();
 
         assertThat(north.read()).isEmpty();
+    }
+
+    @Test
+    void aStartWithAnotherEnvironmentDiscardsTheNote(@TempDir Path folder) {
+        Path file = folder.resolve("scans/orders");
+        new ScanNoteFile(file, ConfigFactory.empty(), Map.of("REGION", "north", "POD_IP", "a")).write("7 clean");
+
+        assertThat(new ScanNoteFile(file, ConfigFactory.empty(), Map.of("REGION", "north", "POD_IP", "b")).read())
+                .isEqualTo("7 clean");
+        assertThat(new ScanNoteFile(file, ConfigFactory.empty(), Map.of("REGION", "south")).read())
+                .isEmpty();
     }
 }
