@@ -123,6 +123,56 @@ final class ReleaseVerdictsTest extends DataFiles {
                 "needs a step: This release reads values of the kind clocks as other values.*loses alarms = 1");
     }
 
+    record Ring(String clock) implements Command<Clock> {}
+
+    record RoundedRing(String clock) implements Command<Rounding.Clock> {}
+
+    @Test
+    void reportsAConstructorThatChangesEventsAndKeptReplies() throws IOException {
+        var exact = Entities.startingFrom(0, Ring.class, Ring::clock)
+                .on(Ring.class, (rings, ring, meta) -> Applied.of(1, new Clock(7)).publish(new Clock(7)))
+                .publishing(Clock.class, Duration.ofDays(1), 1 << 20);
+        var service = new FoldedService(new Application(exact.build(), LOADER, SYSTEM), layout(0), new Random(1));
+        service.ask(0, "once", new Ring("hall"));
+        var rounding = Entities.startingFrom(0, RoundedRing.class, RoundedRing::clock)
+                .on(RoundedRing.class, (rings, ring, meta) -> Applied.of(1, new Rounding.Clock(7)))
+                .publishing(Rounding.Clock.class, Duration.ofDays(1), 1 << 20);
+        String aliases = alias(Rounding.Clock.class, Clock.class) + "\n" + alias(RoundedRing.class, Ring.class);
+
+        try (Application next = Diaries.start(rounding.build(), next(), aliases)) {
+            assertThat(check(next, service.backUp(next())).lines())
+                    .map(Object::toString)
+                    .anyMatch(line -> line.startsWith("needs a step: This release reads events as other"))
+                    .anyMatch(line -> line.startsWith("needs a step: This release reads replies of idempotency keys"));
+        }
+    }
+
+    record Drawer(Diary diary) {}
+
+    @Test
+    void warnsOfBuildingAValueThatMayBeStoredInSeveralVersions() throws IOException {
+        StateMachine<?> machine = shelves(new Drawer(new Diary(0)));
+        String outer = Migrations.PATH + ".\"" + Drawer.class.getName() + "\"=\"" + Second.class.getName() + "\"";
+        try (Application second = Diaries.start(machine, next(), Diaries.MIGRATION);
+                Application third = Diaries.start(machine, next(), Diaries.MIGRATION + "\n" + outer)) {
+            assertLines(
+                    check(third, new FoldedService(second, layout(0), new Random(1)).backUp(next())),
+                    "needs a step: The migration of .*Drawer goes .*Diary .*putPOJO");
+        }
+    }
+
+    static final class Second extends JacksonMigration {
+        @Override
+        public int currentVersion() {
+            return 2;
+        }
+
+        @Override
+        public JsonNode transform(int from, JsonNode json) {
+            return json;
+        }
+    }
+
     @Test
     void reportsChangedAnnotations() throws IOException {
         assertLines(

@@ -75,6 +75,8 @@ record BackupScan(
             String why = UnreadableValues.whyNotEvent(event.value(), release.machine(), release.codec());
             if (why != null) {
                 unreadable("events", example(event.key(), why));
+            } else {
+                requireUnchanged(event.value(), release.codec().decode(event.value()), "events", event.key());
             }
         } else if (counters != null) {
             pending(RowFormat.liveContentOf(row, counters));
@@ -116,6 +118,7 @@ record BackupScan(
     private void keptReply(ManagedState.Key key, Encoded reply) {
         boolean known = meanings == null || !meanings.isOfRetiredCommand(reply);
         Object value = known ? decoded(reply, "replies of idempotency keys", key.key()) : null;
+        requireUnchanged(reply, value, "replies of idempotency keys", key.key());
         if (meanings != null && !meanings.knowsReplies() && (!known || (value != null && !meanings.isAnswer(value)))) {
             release.report()
                     .count(
@@ -150,7 +153,7 @@ record BackupScan(
             release.report()
                     .count(
                             STEP,
-                            "This release reads " + what + " as other values than were stored, and their next write"
+                            "This release reads " + what + " as other values than were stored, and any later write"
                                     + " makes that permanent. Check the constructors, aliases and annotations of their"
                                     + " types. Deploy it as it is only if you intend the change.",
                             example(key, "it loses " + Printable.of(lost, 200) + "."));

@@ -154,7 +154,7 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
             String change = "The migration of " + type + " goes from version " + versionBefore(type) + " to "
                     + versionAfter(type);
             if (versionAfter(type) > versionBefore(type)) {
-                report.addReversible(STEP, change + ". Test that it converts every stored value.");
+                report.addReversible(STEP, change + ". Test that it converts every stored value." + nestedIn(type));
                 if (!ReleaseFacts.in(stored).about(Topic.READS).containsKey(type + "@" + versionAfter(type))) {
                     report.endsRollback("The backup does not show that the previous release reads version "
                             + versionAfter(type) + " of " + type + ". To keep a rollback possible, first deploy a"
@@ -169,6 +169,17 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
             }
         }
         return migrated;
+    }
+
+    /** No tree that a migration builds is right for each version in which the class of that value may be stored. */
+    private String nestedIn(String type) {
+        Set<String> nested = new TreeSet<>();
+        addWithContents(type, nested);
+        nested.removeIf(each -> each.equals(type) || versionBefore(each) == 1);
+        return nested.isEmpty()
+                ? ""
+                : " Its values hold " + String.join(", ", nested) + " in any earlier version. If it creates such a"
+                        + " value, it must use putPOJO, because a tree would be migrated again in older data.";
     }
 
     /** Equal shapes can hold different classes of the same simple name, which only the fingerprints tell apart. */
