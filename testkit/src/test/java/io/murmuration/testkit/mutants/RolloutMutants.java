@@ -56,6 +56,12 @@ final class RolloutMutants {
                 Mutant.of("leader without a class stays", SOURCE, "a canary fails all commands")
                         .patch(GUARD, "defer(request.voters().majority());", "")
                         .caughtByUnitTest(BAD + "aCanaryThatLacksAClassGivesWayToTheMajority"),
+                Mutant.of("canary shortens the retention", SOURCE, "retries are applied again after a rollback")
+                        .patch("core/apply/leader/KeyRetention.java", "!schema.hasOtherFacts()", "schema != null")
+                        .caughtByUnitTest(BAD + "keysAreKeptUntilAllVotersHaveTheShorterRetention"),
+                Mutant.of("other effects count as adopted", SOURCE, "a canary stops the majority's effects")
+                        .patch("actor/driver/EntityScanDriver.java", " && !schema.hasOtherFacts()", "")
+                        .caughtByUnitTest(BAD + "aCanaryThatDiffersOnlyInItsEffectsLosesToTheMajority"),
                 Mutant.of("canary records its facts", SOURCE, "check-release approves the bad release")
                         .patch(GUARD, " || own.type().equals(DeclaredSchema.FACTS)", "")
                         .caughtByUnitTest(BAD + "theFactsOfAReleaseAreRecordedOnceAllVotersHaveIt"),

@@ -7,11 +7,14 @@ import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.testkit.replay.Application.Trait;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -74,6 +77,36 @@ final class KeptWorkTest {
     @Test
     void pastTheBoundAPlainStateDropsWorkToo() {
         exceedTheBound(Trait.MUTABLE);
+    }
+
+    @Test
+    void aReleaseThatLacksAClassDropsNoWork() {
+        LeaderScript leader = leader(Trait.ENTITIES);
+        leader.fillHeap(0);
+        IntStream.range(0, 20).forEach(each -> leader.run("b", "timer t" + each + " 0 > lack-class"));
+
+        assertThat(leader.replica.pending().timers()).hasSize(20);
+    }
+
+    @Test
+    void aLeaderGivesWayToAMajorityWithOtherCodeBeforeItDropsWork() {
+        LeaderScript leader = leader(Trait.ENTITIES);
+        leader.fillHeap(0);
+        leader.voters =
+                new VoterTypes(List.of(), List.of(), false, true, true, List.of(), true, Map.of(), List.of("n2"));
+        List<String> successors = new ArrayList<>();
+        leader.beforeDryRun = next -> {
+            if (leader.replica.dryRun != null && leader.replica.dryRun.successors() != null) {
+                successors.addAll(leader.replica.dryRun.successors());
+                leader.application.removed = "throw";
+            }
+        };
+
+        IntStream.range(0, 20).forEach(each -> leader.run("b", "timer t" + each + " 0 > add 1, throw"));
+
+        assertThat(successors).containsExactly("n2");
+        assertThat(leader.valueOf("b") + leader.replica.pending().timers().size())
+                .isEqualTo(20);
     }
 
     private static void exceedTheBound(Trait state) {

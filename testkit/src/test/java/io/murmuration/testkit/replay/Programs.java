@@ -132,6 +132,7 @@ final class Programs {
             case "reject" -> Applied.<S, String>rejected(state, "no" + name).withActions(result.actions());
             case "reject-typed" -> Applied.rejectedWith(state, new Reason(state.value(), name));
             case "throw" -> fail();
+            case "lack-class" -> throw new NoClassDefFoundError("Helper");
             case "fail" -> meta.elapsed().compareTo(FAILS_FOR) < 0 ? fail() : result;
             case "caller" -> with(result, state.plus(0, meta.caller().orElse("none")), result.reply());
             case "call" ->

@@ -89,6 +89,9 @@ final class EntityScanDriver {
     /** The finding of the previous scan, until its repetition has ended. */
     private String previous = "";
 
+    /** The finding of a fold that has lacked a class, or empty. No scan withdraws it. */
+    private String missingClass = "";
+
     EntityScanDriver(
             ReplicaId replica,
             Machine<?> core,
@@ -291,6 +294,20 @@ final class EntityScanDriver {
         }
     }
 
+    /** The leader gives way without failing the command, so only this finding keeps the release from the others. */
+    void lacksClass(String failure) {
+        if (missingClass.isEmpty()) {
+            missingClass = "This release cannot fold a command, because a class is missing or incompatible. Deploy the"
+                    + " previous release on this node, or a corrected one, before you restart other nodes. " + failure;
+            host.log().warn("[{} machine] {}", replica.label(), missingClass);
+            node.unreadableEntities(replica.group(), countUnreadable());
+        }
+    }
+
+    private long countUnreadable() {
+        return found.count() + (missingClass.isEmpty() ? 0 : 1);
+    }
+
     /** It holds a rollout until the next scan has decided. */
     private void suspect(@Nullable String entity) {
         if (entity == null) {
@@ -355,7 +372,8 @@ final class EntityScanDriver {
         if (schema == null || !core.appliedState().logsResults()) {
             return Adoption.UNKNOWN;
         }
-        return schema.types().isReleaseAdopted() ? Adoption.ADOPTED : Adoption.NOT_ADOPTED;
+        // Releases with the same types may still declare other effects.
+        return schema.types().isReleaseAdopted() && !schema.hasOtherFacts() ? Adoption.ADOPTED : Adoption.NOT_ADOPTED;
     }
 
     private boolean isUnreadable(Encoded value) {
@@ -451,6 +469,7 @@ final class EntityScanDriver {
             replica.sendToMachines(host, core.members(), new MachineRpc.CannotRead(List.of()));
         }
         if (slice.ended()) {
+            node.unreadableEntities(replica.group(), slice.failure() == null ? countUnreadable() : 0);
             distrust(slice.failure() == null ? result.scan().mismatched() : List.of());
             closeScan();
             if (!outdated) {
@@ -525,8 +544,13 @@ final class EntityScanDriver {
         return outdated || scan != null || values.isRunning() ? null : "";
     }
 
+    /** Why this release must not spread to other nodes, or empty. */
+    String finding() {
+        return (sentence() + " " + missingClass).strip();
+    }
+
     /** See {@link UnreadableKeys#sentence}. */
-    String sentence() {
+    private String sentence() {
         return previous.isEmpty() ? Remedy.named(found.sentence(), replica.group()) : previous;
     }
 

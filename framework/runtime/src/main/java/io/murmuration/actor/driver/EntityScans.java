@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +30,19 @@ public final class EntityScans {
     /** The keys that a replica could not read when a fold stopped it, and the members to report them to. */
     record Suspects(UUID group, List<String> keys, Members members) {}
 
+    /** How many entities and other values of a group a release cannot read. Members compare that in a rollout. */
+    public record Unreadable(long entities, long values) {
+        private static final Unreadable NONE = new Unreadable(0, 0);
+    }
+
     /** The number of scans, by group. */
     private final Map<String, Integer> running = new HashMap<>();
 
     /** By the group's name, until its replica has restarted. */
     private final Map<String, Suspects> suspects = new HashMap<>();
+
+    /** By group, what the last scans that ended could not read. */
+    private final Map<String, Unreadable> unreadable = new HashMap<>();
 
     private long freeAt = Deadline.NEVER;
     private volatile long pausedUntil = Deadline.NEVER;
@@ -83,6 +92,28 @@ public final class EntityScans {
         Set<String> groups = new TreeSet<>(running.keySet());
         groups.addAll(suspects.keySet());
         return List.copyOf(groups);
+    }
+
+    synchronized void unreadableEntities(String group, long count) {
+        note(group, new Unreadable(count, unreadableIn(group).values()));
+    }
+
+    synchronized void unreadableValues(String group, long count) {
+        note(group, new Unreadable(unreadableIn(group).entities(), count));
+    }
+
+    private Unreadable unreadableIn(String group) {
+        return unreadable.getOrDefault(group, Unreadable.NONE);
+    }
+
+    private void note(String group, Unreadable counts) {
+        unreadable.put(group, counts);
+        unreadable.remove(group, Unreadable.NONE);
+    }
+
+    /** The groups whose last scans have found anything. */
+    public synchronized Map<String, Unreadable> unreadable() {
+        return new TreeMap<>(unreadable);
     }
 
     synchronized void leaveSuspects(String group, Suspects left) {

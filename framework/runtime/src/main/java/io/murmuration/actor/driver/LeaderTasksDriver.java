@@ -222,6 +222,11 @@ final class LeaderTasksDriver implements LeaderPort {
     }
 
     @Override
+    public void lacksClass(String failure) {
+        scan.lacksClass(failure);
+    }
+
+    @Override
     public void tellMembers(MachineRpc message) {
         replica.sendToMachines(host, core.members(), message);
     }

@@ -256,7 +256,7 @@ public final class MachineDriver implements Port {
                 leading.view(),
                 table == null
                         ? null
-                        : TableView.of(table, cache, scan.sentence(), indicesBeingBuilt(), schemaFindings()),
+                        : TableView.of(table, cache, scan.finding(), indicesBeingBuilt(), schemaFindings()),
                 unreadable,
                 memory.view(),
                 feedView(),

@@ -117,14 +117,23 @@ final class ValueCheckDriver {
         sliceAt = running ? node.nextTurn(host.nanos()) : Deadline.NEVER;
         if (!running) {
             hadAny = found.hasFoundAny();
+            count(found);
             recountAt = hadAny ? Deadline.after(host.nanos(), RECOUNT_NANOS) : Deadline.NEVER;
         }
         return !running;
     }
 
+    /** Each replica drops events on its own, so they count as one. */
+    private void count(UnreadableValues result) {
+        UnreadableValues.Counts counts =
+                result.hasFoundAny() ? result.in(core.appliedState()) : UnreadableValues.Counts.NONE;
+        node.unreadableValues(group, counts.total() - Math.max(0, counts.events() - 1));
+    }
+
     /** A value that is gone from its row may have moved, as a timer does when it is parked or set aside. */
     private void recount() {
-        if (hasFoundAny()) {
+        if (found != null && hasFoundAny()) {
+            count(found);
             recountAt = Deadline.after(host.nanos(), RECOUNT_NANOS);
         } else {
             start();

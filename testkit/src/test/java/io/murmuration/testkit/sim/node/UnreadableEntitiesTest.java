@@ -62,6 +62,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -146,12 +147,14 @@ final class UnreadableEntitiesTest {
         pass(200);
         assertThat(followersNode.running()).isEmpty();
         assertThat(follower.values().sentence()).contains("events 1)", "Release 1 cannot read");
+        assertThat(followersNode.unreadable()).containsExactly(Map.entry("g", new EntityScans.Unreadable(0, 1)));
 
         for (int index = 5_001; index < 5_010; index++) {
             follower.commit(new Entry(new EntryId(index, 1), 5_000, new Payload.Tick()));
         }
         pass(1_200);
         assertThat(follower.values().total()).isZero();
+        assertThat(followersNode.unreadable()).isEmpty();
     }
 
     @Test
@@ -316,6 +319,7 @@ final class UnreadableEntitiesTest {
         pass(200);
 
         assertThat(follower.finding()).contains("k7");
+        assertThat(followersNode.unreadable()).containsExactly(Map.entry("g", new EntityScans.Unreadable(1, 0)));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.StatusPart;
 import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.ReleaseFit;
@@ -223,6 +224,69 @@ final class BadReleaseTest {
         assertThat(group.ask(second, new Add("a")).failure).isNull();
 
         assertThat(countOf("a")).isEqualTo(new Count(2, "Count"));
+        assertThat(findingOf(first)).contains("Helper");
+        assertThat(findingOf(second)).isEmpty();
+    }
+
+    private static String findingOf(SimNode node) {
+        return node.statusParts().stream()
+                .filter(StatusPart.OfMachine.class::isInstance)
+                .map(part -> ((StatusPart.OfMachine) part).table().unreadable())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void aCanaryGivesWayThoughNoVoterReadsAnOlderValue() {
+        Release ancient = release("Ancient", "Tick");
+        Release renamed = release("Renamed", "Tick");
+        begin(ancient, GOOD, renamed);
+        add("lost");
+        group.codes.put(GOOD, new Code("1", "", ""));
+        group.codes.put(renamed, new Code("2", "", ""));
+        deploy(GOOD, first, second, third);
+        add("a");
+        deploy(renamed, first);
+        assertThat(group.transferTo(first).failure).isNull();
+
+        assertThat(group.ask(second, new Add("a")).failure).isNull();
+
+        assertThat(countOf("a")).isEqualTo(new Count(2, "Count"));
+        assertThat(group.ask(second, new Add("lost")).failure).isInstanceOf(NotAppliedException.FoldThrew.class);
+        assertLeadershipRests();
+    }
+
+    @Test
+    void aCanaryThatDiffersOnlyInItsEffectsLosesToTheMajority() {
+        List.of("n1", "n2").forEach(this::emitUnder);
+    }
+
+    private void emitUnder(String leader) {
+        Release canary = release("Count", "an effect B");
+        beginCanary(release("Count", "an effect A"), new Code("1", "A", ""), canary, new Code("2", "B", ""));
+        group.strict = leader.equals("n2"); // A canary that has found an unreadable value declines to lead.
+        deploy(canary, first);
+        assertThat(group.transferTo(group.node(leader)).failure).isNull();
+        assertThat(group.ask(second, new AddLater("b", 60)).failure).isNull();
+    }
+
+    @Test
+    void keysAreKeptUntilAllVotersHaveTheShorterRetention() {
+        StateMachine<?> forgetful = counts("Count", "Tick")
+                .retainingKeys(Duration.ofSeconds(1), 1 << 20)
+                .on(Add.class, (count, add, meta) -> Applied.of(count, 0))
+                .build();
+        Release next = new Release(forgetful, GOOD.types(), GOOD.fingerprint(), "");
+        beginCanary(GOOD, new Code("1", "day", ""), next, new Code("2", "second", ""));
+        assertThat(group.transferTo(first).failure).isNull();
+        add("a");
+        group.pass(1_000);
+        assertThat(first.managed().retention()).isEqualTo(ManagedState.Retention.INITIAL);
+
+        deploy(next, second, third);
+        add("a");
+        group.pass(1_000);
+        assertThat(first.managed().retention()).isEqualTo(new ManagedState.Retention(1_000, 1 << 20));
     }
 
     @Test

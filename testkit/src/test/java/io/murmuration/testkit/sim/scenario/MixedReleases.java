@@ -160,7 +160,9 @@ final class MixedReleases extends EngineGroup {
 
         @Override
         public Map<String, String> typeShapes() {
-            return Map.of("all", new TreeSet<>(types()).toString());
+            Set<String> classes = new TreeSet<>(types());
+            classes.removeIf(name -> name.startsWith("an effect "));
+            return Map.of("all", classes.toString());
         }
 
         @Override

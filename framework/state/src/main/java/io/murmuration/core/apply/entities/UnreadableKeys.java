@@ -59,6 +59,11 @@ public final class UnreadableKeys {
         return count == 0 && keys.isEmpty();
     }
 
+    /** How many unreadable entities the scan has met. */
+    public long count() {
+        return count;
+    }
+
     /** Whether any of these keys would be added. */
     public boolean isAnyNew(List<String> more) {
         return more.stream().anyMatch(key -> fits(key) && !keys.contains(key));

@@ -241,8 +241,11 @@ final class Admission {
                     full + Printable.of(String.valueOf(thrown.getMessage()), REASON_CHARS_MAX),
                     failure);
         }
-        boolean handled = (blueprint.machine().options().rejectsOnException() && !(thrown instanceof OutOfMemoryError))
-                || thrown instanceof EntityRefused;
+        // No program throws these routinely, so they neither use up an idempotency key nor drop a timer.
+        boolean unexpected =
+                thrown instanceof OutOfMemoryError || (thrown instanceof LinkageError && state.logsResults());
+        boolean handled =
+                (blueprint.machine().options().rejectsOnException() && !unexpected) || thrown instanceof EntityRefused;
         String unreadable = (handled || state.logsResults())
                         && next.timer() != null
                         && state.rules().holdsTimers()

@@ -3,6 +3,7 @@ package io.murmuration.core.apply.leader;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.entities.Backing;
+import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc;
@@ -58,6 +59,16 @@ final class KeyRetention {
     /** As of the last {@link #step}. */
     Retention wanted() {
         return wanted;
+    }
+
+    /** What this node may log. Dropped keys do not return, so it lowers nothing until all voters have its release. */
+    Retention permitted() {
+        ReplicaSchema schema = state.schema();
+        if (schema == null || !schema.hasOtherFacts()) {
+            return wanted;
+        }
+        Retention logged = state.managed().keys.retention();
+        return new Retention(Math.max(wanted.millis(), logged.millis()), Math.max(wanted.bytes(), logged.bytes()));
     }
 
     void reported(Peer member, long bytes) {

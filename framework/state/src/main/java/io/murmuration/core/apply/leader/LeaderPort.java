@@ -47,6 +47,9 @@ public interface LeaderPort {
     /** A dry run could not read the entity with this key, or else a timer. */
     default void failedToRead(@Nullable String entity) {}
 
+    /** A fold has failed for a missing or incompatible class, while a quorum runs another release. */
+    default void lacksClass(String failure) {}
+
     /** Logs a problem for the operator. Repeated reports may be dropped. */
     void report(String sentence, @Nullable Throwable cause);
 

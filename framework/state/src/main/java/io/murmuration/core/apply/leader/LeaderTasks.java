@@ -360,7 +360,7 @@ public final class LeaderTasks {
         if (requestedRetention != null && !requestedRetention.equals(logged)) {
             return;
         }
-        ManagedState.Retention wanted = pressure.limit(retention.wanted(), now);
+        ManagedState.Retention wanted = pressure.limit(retention.permitted(), now);
         if (options.refusesKeys()
                 && wanted.bytes() < logged.bytes()
                 && !dryRuns.latest().managed().keys.hasRoom(0, wanted.bytes())) {

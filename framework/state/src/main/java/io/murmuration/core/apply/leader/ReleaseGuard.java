@@ -114,10 +114,13 @@ record ReleaseGuard(AppliedState<?> state, DryRun request, BiPredicate<String, S
         if (refusal.cause().isOfReading() && state.logsResults()) {
             awaitAnnouncements();
             defer(request.voters().readers());
-            return request.voters().othersMayRead() ? unreadableHere(refusal) : refusal;
         }
-        if (refusal.thrown() instanceof LinkageError && state.logsResults()) {
-            defer(request.voters().majority()); // This release was packaged wrongly.
+        if (refusal.cause().isOfReading() || refusal.thrown() instanceof LinkageError) {
+            // Another release may have the class, or read this value although it has failed at an older one.
+            leaveToMajority();
+        }
+        if (refusal.cause().isOfReading() && state.logsResults()) {
+            return request.voters().othersMayRead() ? unreadableHere(refusal) : refusal;
         }
         if (refusal.thrown() != null
                 && refusal.thrown().getCause() instanceof IndexNotReady cause
@@ -131,6 +134,17 @@ record ReleaseGuard(AppliedState<?> state, DryRun request, BiPredicate<String, S
                             : voter.lacks().contains(StoredRelations.label(cause.relation()))));
         }
         return refusal;
+    }
+
+    /**
+     * Leaves an entry to the voters that are a quorum with other code, if there are any.
+     *
+     * @throws Postponed if it needs another leader
+     */
+    void leaveToMajority() {
+        if (state.logsResults()) {
+            defer(request.voters().majority());
+        }
     }
 
     /** The queue changes with the leader. All timers are then tried, so that one holds up no other. */

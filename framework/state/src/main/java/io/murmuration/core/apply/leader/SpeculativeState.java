@@ -108,6 +108,10 @@ final class SpeculativeState {
             refusal = admission.refusalOf(next, failure);
             if (refusal.cause().isOfReading()) {
                 port.failedToRead(failure.unreadableEntity());
+            } else if (refusal.thrown() instanceof LinkageError
+                    && state.logsResults()
+                    && !releases.request().voters().majority().isEmpty()) {
+                port.lacksClass(refusal.why());
             }
             refusal = releases.afterFailure(refusal);
         }
@@ -121,6 +125,9 @@ final class SpeculativeState {
         }
         meter.refused(next.index());
         RefusalOutcome outcome = admission.outcomeOf(next, refusal);
+        if (outcome == RefusalOutcome.DROPPED) {
+            releases.leaveToMajority(); // No rollback would bring the work back.
+        }
         // A Gateway resends a command that gets no answer.
         boolean unanswered = outcome == RefusalOutcome.OVERLOADED && unfinished.mayEndSoon(next, state);
         Payload payload = unanswered
