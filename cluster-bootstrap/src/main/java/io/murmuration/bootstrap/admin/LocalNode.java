@@ -156,7 +156,7 @@ final class LocalNode {
                 .thenApply(groups -> {
                     boolean healthy = why == null && groups.stream().allMatch(G::healthy);
                     return new NodeHealth<>(
-                            name(), healthy, why, List.copyOf(rules.services()), groups, null, null, null);
+                            name(), healthy, why, List.copyOf(rules.services()), groups, null, null, null, null);
                 });
     }
 
@@ -171,8 +171,17 @@ final class LocalNode {
             // Rolling restarts wait for healthy, and a node with an expired chain would not come back.
             boolean expired = tls != null && tls.hasExpiredChain();
             boolean healthy = all.healthy() && !expired;
+            var unreadable = NodeTables.unreadable(Adapter.toTyped(system));
             return new NodeHealth<>(
-                    name(), healthy, all.why(), all.services(), all.groups(), scanning, own, expired ? true : null);
+                    name(),
+                    healthy,
+                    all.why(),
+                    all.services(),
+                    all.groups(),
+                    scanning,
+                    unreadable.isEmpty() ? null : unreadable,
+                    own,
+                    expired ? true : null);
         });
     }
 

@@ -22,6 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts from healthy groups in the admin API's JSON, and changes what each rule is about. */
 final class StopRuleTest {
+    /** By node, how much it cannot read of the group g. */
+    private final Map<String, ObjectNode> unreadable = new TreeMap<>();
+
     /** By node and group. One document serves as both the status and the explanation. */
     private final Map<String, Map<String, ObjectNode>> nodes = new TreeMap<>();
 
@@ -112,6 +115,22 @@ final class StopRuleTest {
         finding(replica("n1"), "UNREADABLE_ENTITIES", "n1");
         assertThat(reasons("n1")).isEmpty();
         assertThat(reasons("n2")).containsExactly("g UNREADABLE_ENTITIES");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UNREADABLE_ENTITIES, entities", "UNREADABLE_VALUES, values"})
+    void whatNoVoterReadsHidesNoFurtherFailure(String kind, String field) {
+        group("g", "n1", "n2", "n3");
+        for (String node : List.of("n1", "n2", "n3")) {
+            finding(replica(node), kind, node);
+            unreadable.put(node, Output.object().put(field, 1));
+        }
+        assertThat(List.of("n1", "n2", "n3")).allMatch(node -> reasons(node).isEmpty());
+
+        unreadable.get("n1").put(field, 500);
+
+        assertThat(reasons("n1")).isEmpty();
+        assertThat(reasons("n2")).containsExactly("g " + kind);
     }
 
     @Test
@@ -543,6 +562,7 @@ final class StopRuleTest {
                     if (probing.contains(each.getKey())) {
                         names(json.putObject("reaches"), "g", reachedBy(each.getKey()));
                     }
+                    json.putObject("unreadable").set("g", unreadable.get(each.getKey()));
                     json.putArray("groups").addAll(each.getValue().values());
                     return NodeReport.of(json, json);
                 })

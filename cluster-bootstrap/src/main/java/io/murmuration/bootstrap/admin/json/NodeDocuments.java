@@ -3,10 +3,12 @@ package io.murmuration.bootstrap.admin.json;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.murmuration.actor.driver.EntityScans;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.Problem;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.ReplicaHealth;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.Transferred;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,7 @@ public interface NodeDocuments {
 
     record NodeName(String node) {}
 
-    /** The response of {@code groups} or {@code explain}. Only the latter has the last three. */
+    /** The response of {@code groups} or {@code explain}. Only the latter has the last four. */
     record NodeHealth<G extends ReplicaHealth>(
             String node,
             boolean healthy,
@@ -32,6 +34,7 @@ public interface NodeDocuments {
             @Nullable List<String> services,
             List<G> groups,
             @JsonInclude(NON_NULL) @Nullable Set<String> scanning,
+            @JsonInclude(NON_NULL) @Nullable Map<String, EntityScans.Unreadable> unreadable,
             @JsonInclude(NON_NULL) @Nullable List<Problem> findings,
             @JsonInclude(NON_NULL) @Nullable Boolean chainExpired) {
         public boolean hasServices() {

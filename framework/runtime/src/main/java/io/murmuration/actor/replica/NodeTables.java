@@ -205,6 +205,11 @@ public final class NodeTables implements Extension {
         return system.hasExtension(Id.INSTANCE) ? of(system).scans.running() : List.of();
     }
 
+    /** By group, how much the node's release cannot read. */
+    public static Map<String, EntityScans.Unreadable> unreadable(ActorSystem<?> system) {
+        return system.hasExtension(Id.INSTANCE) ? of(system).scans.unreadable() : Map.of();
+    }
+
     public TableEngine.CacheUse cacheUse() {
         TableEngine started = engine;
         return started == null ? TableEngine.CacheUse.NONE : started.cacheUse();

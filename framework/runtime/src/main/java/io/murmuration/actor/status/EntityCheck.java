@@ -6,8 +6,6 @@ import io.murmuration.actor.status.StopRule.Blocker;
 import io.murmuration.actor.status.StopRule.Reason;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,13 +18,21 @@ import org.jspecify.annotations.Nullable;
  * @param values the groups with timers, effects, replies or events that it cannot decode
  * @param stalled the groups in which its disk or an actor is stalled
  * @param incompatible the groups whose stored data its release cannot use at all
+ * @param counts by group, how many {@code entities} and {@code values} it cannot decode; missing before 0.6.0
  */
 public record EntityCheck(
         List<String> scanning,
         List<String> unreadable,
         List<String> values,
         List<String> stalled,
-        List<String> incompatible) {
+        List<String> incompatible,
+        JsonNode counts) {
+    /** The two findings about data that a release cannot decode. */
+    private enum Data {
+        ENTITIES,
+        VALUES
+    }
+
     /** Reads the response of {@code /explain}. */
     static EntityCheck of(JsonNode explanations) {
         return new EntityCheck(
@@ -38,7 +44,25 @@ public record EntityCheck(
                 groupsWith("UNREADABLE_ENTITIES", explanations),
                 groupsWith("UNREADABLE_VALUES", explanations),
                 groupsWith("STALLED", explanations),
-                groupsWith("INCOMPATIBLE_RELEASE", explanations));
+                groupsWith("INCOMPATIBLE_RELEASE", explanations),
+                explanations.path("unreadable"));
+    }
+
+    private boolean fails(Data data, String group) {
+        return (data == Data.ENTITIES ? unreadable : values).contains(group);
+    }
+
+    /** Returns 0 if it is not known. */
+    private long count(Data data, String group) {
+        return counts.path(group)
+                .path(data == Data.ENTITIES ? "entities" : "values")
+                .asLong();
+    }
+
+    /** Counts are compared, so that one value that no release reads does not excuse the loss of all others. */
+    private boolean readsLess(EntityCheck other, Data data, String group) {
+        long theirs = other.count(data, group);
+        return fails(data, group) && (!other.fails(data, group) || (theirs > 0 && count(data, group) > theirs));
     }
 
     private static List<String> groupsWith(String kind, JsonNode explanations) {
@@ -73,23 +97,19 @@ public record EntityCheck(
         if (own.replicas().stream().anyMatch(each -> each.group().equals(replica.group()))) {
             return own.replicas().stream().anyMatch(each -> each.group().equals(replica.group()) && serves(own, each));
         }
-        return (failsAlone(other, replica, EntityCheck::unreadable, all)
-                        || failsAlone(other, replica, EntityCheck::values, all))
+        return (failsAlone(other, replica, Data.ENTITIES, all)
+                        || failsAlone(other, replica, Data.VALUES, all))
                 && own.replicas().stream()
-                        .allMatch(each -> serves(own, each) && !failsAlone(own, each, EntityCheck::values, all));
+                        .allMatch(each -> serves(own, each) && !failsAlone(own, each, Data.VALUES, all));
     }
 
-    /** Whether a replica has a finding that another voter of its group lacks, or is the only voter. */
-    private static boolean failsAlone(
-            NodeReport node,
-            ReplicaReport replica,
-            Function<EntityCheck, List<String>> groups,
-            Collection<NodeReport> all) {
-        Predicate<NodeReport> fails = report -> groups.apply(report.entities()).contains(replica.group());
-        return fails.test(node)
+    /** Whether a replica reads less than another voter of its group, or fails as the only voter. */
+    private static boolean failsAlone(NodeReport node, ReplicaReport replica, Data data, Collection<NodeReport> all) {
+        EntityCheck own = node.entities();
+        return own.fails(data, replica.group())
                 && (replica.voters().size() < 2
                         || !all.stream()
-                                .filter(fails)
+                                .filter(other -> !own.readsLess(other.entities(), data, replica.group()))
                                 .map(NodeReport::node)
                                 .toList()
                                 .containsAll(replica.voters()));
@@ -98,7 +118,7 @@ public record EntityCheck(
     /** Whether a node is exempt from the others' findings, because its own restart is a remedy. */
     static boolean needsAnotherRelease(NodeReport own, Collection<NodeReport> all) {
         return !own.entities().incompatible().isEmpty()
-                || own.replicas().stream().anyMatch(replica -> failsAlone(own, replica, EntityCheck::unreadable, all));
+                || own.replicas().stream().anyMatch(replica -> failsAlone(own, replica, Data.ENTITIES, all));
     }
 
     static boolean serves(NodeReport own, ReplicaReport replica) {
@@ -106,7 +126,7 @@ public record EntityCheck(
     }
 
     private @Nullable Blocker blocker(String node, String group, EntityCheck own) {
-        if (unreadable.contains(group) && !own.unreadable().contains(group)) {
+        if (readsLess(own, Data.ENTITIES, group)) {
             return new Blocker(
                     group,
                     Reason.UNREADABLE_ENTITIES,
@@ -116,7 +136,7 @@ public record EntityCheck(
                             + ", or another that reads them. If its disk is at fault, repair it.");
         }
         // Such values can stay for days, so they do not exempt a node from other reasons or other groups.
-        if (values.contains(group) && !own.values().contains(group)) {
+        if (readsLess(own, Data.VALUES, group)) {
             return new Blocker(
                     group,
                     Reason.UNREADABLE_VALUES,
