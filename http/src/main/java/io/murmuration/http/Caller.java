@@ -2,8 +2,8 @@ package io.murmuration.http;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The sender of one request.
@@ -26,15 +26,21 @@ record Caller(Access access, HttpRequest credentials, String name) {
         return Optional.ofNullable(scope == null ? null : scope.tenantOf(name));
     }
 
+    /** The partitions to which this caller belongs by its name, even if it may not use them now. */
+    Set<String> ownPartitions() {
+        Scope scope = access.scope();
+        return scope == null ? Set.of() : scope.statedBy(name);
+    }
+
     /** Throws if a command or query would leave this caller's partitions. */
     void confine(Object request) {
         access.confine(name, request);
     }
 
     /** Whether a feed may send this caller an event of a partition. */
-    boolean sees(@Nullable String partition) {
+    boolean sees(String partition) {
         Scope scope = access.scope();
-        return scope == null || (partition != null && scope.allows(name, partition));
+        return scope == null || scope.allows(name, partition);
     }
 
     /** Throws a {@link Refusal} unless the credentials are still valid, and all rules still allow these requests. */

@@ -133,7 +133,7 @@ final class FeedMerge {
 
     private FeedCursor<?> eventsOf(Lane lane, int bytes) {
         FeedCursor<?> cursor = use(lane, lane.shard.events(offsetOf(lane), bytes));
-        return filter.seesAll() ? cursor : cursor.passingDropped(lane.shard.partitions, filter::sees);
+        return filter.seesAll() ? cursor : cursor.passingDropped(lane.shard.partitions, filter::needs);
     }
 
     /** The offset before a cursor's first page, which is past the requested one if it has passed dropped events. */

@@ -8,7 +8,10 @@ import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.ClientDetails;
 import io.murmuration.machine.internal.Partitions;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,12 +82,9 @@ record Scope(BiPredicate<String, String> rule, @Nullable StateMachine<?> machine
     /** Recognizes acme in acme/ann and in ann@acme, so that its users have slots of their own. Null otherwise. */
     @Nullable
     String tenantOf(String caller) {
-        for (String part : List.of(
-                partitions().ofKey(caller),
-                Partitions.at('/').ofKey(caller),
-                caller.substring(caller.lastIndexOf('@') + 1))) {
+        for (String part : candidatesIn(caller)) {
             try {
-                if (!part.equals(caller) && partitions().ofKey(part).equals(part) && allows(caller, part)) {
+                if (allows(caller, part)) {
                     return part;
                 }
             } catch (IllegalStateException unknownToRule) {
@@ -92,6 +92,28 @@ record Scope(BiPredicate<String, String> rule, @Nullable StateMachine<?> machine
             }
         }
         return null;
+    }
+
+    /**
+     * Like {@link #tenantOf}, but also while the rule refuses the partition. The domain of a mail address counts only
+     * if it is allowed, because that caller may be another tenant's guest.
+     */
+    Set<String> statedBy(String caller) {
+        String tenant = tenantOf(caller);
+        return tenant != null
+                ? Set.of(tenant)
+                : candidatesIn(caller).stream()
+                        .filter(part -> !(part.contains(".") && caller.endsWith("@" + part)))
+                        .collect(Collectors.toSet());
+    }
+
+    private List<String> candidatesIn(String caller) {
+        return Stream.of(
+                        partitions().ofKey(caller),
+                        Partitions.at('/').ofKey(caller),
+                        caller.substring(caller.lastIndexOf('@') + 1))
+                .filter(part -> !part.equals(caller) && partitions().ofKey(part).equals(part))
+                .toList();
     }
 
     boolean allows(String caller, String partition) {

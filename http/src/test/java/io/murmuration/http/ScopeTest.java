@@ -24,6 +24,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -389,6 +390,57 @@ class ScopeTest {
             granted = partition -> false;
             deposit("OWN/a");
             assertThat(watch.next("problem").get("status").asInt()).isEqualTo(403);
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void aFeedEndsInsteadOfSkippingTheEventsOfASuspendedTenant() throws IOException {
+        String id;
+        try (EventReader feed = new EventReader(server, FEED, ANN)) {
+            deposit("OWN/a");
+            feed.next("message");
+            id = "Last-Event-ID: " + feed.lastId;
+            granted = partition -> false;
+            deposit("OWN/b");
+            assertThat(feed.next("problem").get("status").asInt()).isEqualTo(403);
+        }
+        try (EventReader early = new EventReader(server, FEED, ANN, id)) {
+            assertThat(early.next("problem").get("status").asInt()).isEqualTo(403);
+        }
+        granted = partition -> true;
+        try (EventReader resumed = new EventReader(server, FEED, ANN, id)) {
+            assertThat(resumed.keys(1)).containsExactly(own + "/b");
+        }
+    }
+
+    @Test
+    void aGuestSkipsTheEventsOfItsMailDomain() throws IOException {
+        try (HttpServer guests = TestNode.empty(client(), "")
+                        .feed("deposits", Deposited.class)
+                        .bearerTokens(token -> Optional.of(token + "@" + other + ".com"))
+                        .scoping((caller, partition) -> partition.equals(own))
+                        .bind();
+                EventReader feed = new EventReader(guests, FEED, ANN)) {
+            deposit("OTHER.com/a", "OWN/a");
+            assertThat(feed.keys(1)).containsExactly(own + "/a");
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void aFeedEndsWhenItsCallerLosesAPartitionThatItHasSeen() throws IOException {
+        try (HttpServer members = TestNode.empty(client(), "")
+                        .feed("deposits", Deposited.class)
+                        .bearerTokens(Optional::of)
+                        .scoping((caller, partition) -> partition.equals(own) && granted.test(partition))
+                        .bind();
+                EventReader feed = new EventReader(members, FEED, ANN)) {
+            deposit("OTHER/a", "OWN/a");
+            assertThat(feed.keys(1)).containsExactly(own + "/a");
+            granted = partition -> false;
+            deposit("OWN/b");
+            assertThat(feed.next("problem").get("status").asInt()).isEqualTo(403);
         }
     }
 
