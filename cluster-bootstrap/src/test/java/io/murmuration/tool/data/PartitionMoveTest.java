@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmuration.Group;
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
+import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.sharding.ShardSettings;
@@ -150,10 +151,12 @@ final class PartitionMoveTest extends DataFiles {
         service = service.restore(move(target, backup, service.layout, false));
         service.pass(0, 1);
 
-        IdempotencyKeys.Share largest = service.shards.get(0).managed().keys.largestShare();
-        assertThat(largest.name()).matches("t[0-7]/eu:");
-        assertThat(largest.keyBytes())
-                .isEqualTo(IdempotencyKeys.sizeOf(PAYMENTS.get(0).id()));
+        for (Pay pay : PAYMENTS) {
+            IdempotencyKeys.Share share =
+                    service.shards.get(0).managed().keys.shareOf(new KeyedCommand.Account(':', false, pay.id()));
+            assertThat(share.name()).matches("t[0-7]/eu:");
+            assertThat(share.keyBytes()).isEqualTo(IdempotencyKeys.sizeOf(pay.id()));
+        }
     }
 
     @Test

@@ -52,6 +52,10 @@ final class RowMutants {
                                 "rounded(bytes)")
                         .withFaults(SimulatorTrial.LEDGER + "LOSS")
                         .caughtBy("MANAGED_STATE", "KEY_ONCE"),
+                Mutant.of("small partition pays for others", SOURCE, "its newest key is dropped at once")
+                        .patch("machine/internal/PartitionUsage.java", "own > total / SMALL_PARTS", "own > 0")
+                        .caughtByUnitTest(
+                                PARTITION_KEYS + "amongSmallPartitionsNoneIsNamedAndTheOldestKeyGivesTheAge"),
                 Mutant.of("evicted keys forgotten by a restart", SOURCE, "expiry meets a missing row")
                         .patch(KEYS, "counters.partitions().gapBytes()", "0")
                         .caughtByUnitTest(PARTITION_KEYS + "theOldestKeysOutlastEveryKindOfNoise"),

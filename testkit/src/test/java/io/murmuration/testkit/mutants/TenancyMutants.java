@@ -56,7 +56,10 @@ final class TenancyMutants {
                 of("the first waiters keep their memory", "a small wait is refused", SharedLimit.WAITER_BYTES)
                         .patch(WAITERS, EVICTS, "false"),
                 of("the first streams keep their slots", "a first stream is refused", SharedLimit.STREAMS)
-                        .patch("machine/internal/FairShare.java", "partitions.evictFor(partition, 1)", "List.of()"));
+                        .patch(
+                                "machine/internal/FairShare.java",
+                                "partitions.evictFor(group, partition, 1)",
+                                "List.of()"));
     }
 
     private static Mutant of(String name, String breaks, SharedLimit limit) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Divides slots or bytes among groups, so that those which do not answer cannot take them all. Any group may use all
  * but a reserve. In the reserve, a group gets its first request, and further ones only while it leaves as much as it
  * holds, and a slot for each idle group. A lone request may have any size. A request that finds no room can still take
- * the place of one of the largest partition, which leaves the reserve as it is. Thread-safe.
+ * the place of one of a large partition, which leaves the reserve as it is. Thread-safe.
  */
 public final class FairShare {
     /** A group with a request of this age leaves a sixteenth free, unless its requests are meant to last. */
@@ -76,14 +76,14 @@ public final class FairShare {
             Object request, Object group, Object partition, long max, long now) {
         List<Object> evicted = List.of();
         if (!take(request, group, 1, max, now)) {
-            evicted = partitions.evictFor(partition, 1);
+            evicted = partitions.evictFor(group, partition, 1);
             if (evicted.isEmpty()) {
                 return null;
             }
             evicted.forEach(this::release);
             add(request, group, 1, now);
         }
-        partitions.set(request, partition, 1);
+        partitions.set(request, group, partition, 1);
         return evicted;
     }
 

@@ -117,8 +117,6 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
 
     private record PollId(UUID gatewayId, long id) {}
 
-    private record Payer(String group, String partition) {}
-
     /** Lets any group's thread end a waiter or query of this one. */
     private record Eviction(WaitDriver driver, Runnable evict) implements Runnable {
         @Override
@@ -394,12 +392,12 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
 
     @Override
     public void uses(Limit limit, Runnable evict, String partition, long amount) {
-        usageOf(limit).set(new Eviction(this, evict), new Payer(group(), partition), amount);
+        usageOf(limit).set(new Eviction(this, evict), group(), partition, amount);
     }
 
     @Override
     public boolean evictFor(Limit limit, String partition, long amount) {
-        List<Runnable> evicted = usageOf(limit).evictFor(new Payer(group(), partition), amount);
+        List<Runnable> evicted = usageOf(limit).evictFor(group(), partition, amount);
         if (limit == Limit.PLACES && !evicted.isEmpty()) {
             admitted++;
             context.budget().replace();

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -258,13 +259,16 @@ final class ManagedModel {
             if (undeleted > 0) {
                 undeleted--;
             } else if (account != null && unlisted == 0 && !keysFit()) {
-                drop(oldestOfLargestPartition());
+                drop(nextToEvict());
             }
         }
     }
 
-    /** Only the five leading bits of a size count. */
-    private Key oldestOfLargestPartition() {
+    /**
+     * Only the five leading bits of a size count. The oldest of all goes if that partition has only one key, or at most
+     * 1/32 of the bytes.
+     */
+    private Key nextToEvict() {
         Map<String, Long> sizes = new HashMap<>();
         keys.keySet().forEach(key -> sizes.merge(partitionOf(key), (long) KEY_BYTES + key.length(), Long::sum));
         sizes.replaceAll((partition, bytes) -> {
@@ -272,10 +276,17 @@ final class ManagedModel {
             return bytes >> ignored << ignored;
         });
         Long most = Collections.max(sizes.values());
-        return keys.values().stream()
+        Key oldest = keys.values().stream()
                 .filter(key -> most.equals(sizes.get(partitionOf(key.key()))))
                 .findFirst()
                 .orElseThrow();
+        LongSummaryStatistics own = keys.keySet().stream()
+                .filter(key -> partitionOf(key).equals(partitionOf(oldest.key())))
+                .mapToLong(key -> KEY_BYTES + key.length())
+                .summaryStatistics();
+        return own.getCount() > 1 && 32 * own.getSum() > keyBytes
+                ? oldest
+                : keys.values().iterator().next();
     }
 
     private String partitionOf(String key) {

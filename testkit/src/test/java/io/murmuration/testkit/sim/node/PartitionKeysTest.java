@@ -14,8 +14,12 @@ import io.murmuration.machine.Entities;
 import io.murmuration.machine.EntityBuilder;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When idempotency keys run out of room, the partition that has most of them pays. */
 final class PartitionKeysTest {
@@ -165,5 +169,78 @@ final class PartitionKeysTest {
 
         deploy(builder('/', BYTES + 100).refusingKeysWhenFull());
         assertThat(keys().retention().bytes()).isEqualTo(BYTES + 100);
+    }
+
+    /** Without partitions, a key or reply goes only once it and the later ones exceed the limit. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void aSmallPartitionKeepsAllThatItWouldKeepWithoutPartitions(long seed) {
+        int limit = 128 << 10;
+        deploy(builder('/', limit));
+        Random random = new Random(seed);
+        int large = (int) seed - 1;
+        List<ManagedState.Key> added = new ArrayList<>();
+        for (int customer = 0; added.size() < 900; customer++) {
+            boolean small = large == 0 || random.nextBoolean();
+            String tenant = small ? "small" + customer : "large" + random.nextInt(large);
+            // Even three of the largest replies stay below 1/32 of the replies' half.
+            for (int burst = 1 + random.nextInt(3); burst > 0; burst--) {
+                String key = tenant + "-".repeat(1 + random.nextInt(60)) + sent++;
+                leader.ask(key, new Pay(tenant + "/a", random.nextInt(3) == 0 ? 1 : 2 + random.nextInt(280)));
+                assertThat(keys().get(key)).as(key).isNotNull();
+                added.add(keys().get(key));
+            }
+            assertThat(keys().bytes()).isLessThan(limit + limit / 10);
+            if (customer % 40 == 0) {
+                assertSmallOnesAreKept(added, limit);
+                leader.restart(folds);
+            }
+        }
+        assertSmallOnesAreKept(added, limit);
+        assertThat(leader.follower(folds).managed()).isEqualTo(leader.machine.managed());
+    }
+
+    private void assertSmallOnesAreKept(List<ManagedState.Key> added, int limit) {
+        long keyBytes = 0;
+        long replyBytes = 0;
+        for (int at = added.size() - 1; at >= 0; at--) {
+            ManagedState.Key key = added.get(at);
+            keyBytes += IdempotencyKeys.sizeOf(key.key());
+            replyBytes += IdempotencyKeys.sizeOf(key.reply());
+            if (key.key().startsWith("small") && keyBytes <= limit / 2) {
+                assertThat(keys().get(key.key())).as(key.key()).isNotNull();
+                assertThat(replyBytes > limit / 2 || IdempotencyKeys.sizeOf(keys().get(key.key()).reply()) > 0)
+                        .as("the reply of %s is kept", key.key())
+                        .isTrue();
+            }
+        }
+    }
+
+    @Test
+    void aPartitionsOnlyReplyOutlastsOlderOnesWhateverItsSize() {
+        deploy(builder('/', BYTES).refusingKeysWhenFull());
+        for (int customer = 0; customer < 30; customer++) {
+            flood(1, "small" + customer + "/a", 500);
+        }
+        leader.ask("large", new Pay("ann/a", 900));
+        flood(1, "bob/a", 500);
+
+        assertRetained("large");
+        assertThat(IdempotencyKeys.sizeOf(keys().get("large").reply())).isGreaterThan(900);
+        assertThat(IdempotencyKeys.sizeOf(keys().get("noise0").reply())).isZero();
+    }
+
+    @Test
+    void amongSmallPartitionsNoneIsNamedAndTheOldestKeyGivesTheAge() {
+        deploy(builder('/', 4 * BYTES));
+        for (int customer = 0; customer < 250; customer++) {
+            flood(1, "small" + customer + "/a", 1);
+        }
+        leader.pass(500);
+        flood(2, "ann/a", 1);
+
+        assertThat(leader.view().keyLimit().partition()).isEmpty();
+        assertThat(leader.view().keyRetentionMillis()).isGreaterThanOrEqualTo(500);
+        assertRetained("noise250", "noise251");
     }
 }

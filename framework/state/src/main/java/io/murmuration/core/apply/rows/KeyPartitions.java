@@ -2,8 +2,10 @@ package io.murmuration.core.apply.rows;
 
 import io.murmuration.core.model.table.Row;
 import io.murmuration.machine.internal.KeyPrefixes;
+import io.murmuration.machine.internal.PartitionUsage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.ToLongFunction;
 
 /**
  * Lists the positions of idempotency keys by partition, and finds the partitions with the most bytes of keys and of
@@ -27,10 +29,14 @@ final class KeyPartitions {
 
     private static final long BY_KEYS = 4;
     private static final long BY_REPLIES = 5;
+    private static final long BY_OLDEST_REPLY = 6;
 
     private final ManagedRows rows;
     private final PartitionRanking byKeys;
     private final PartitionRanking byReplies;
+
+    /** All partitions that have a reply count as equally large here. */
+    private final PartitionRanking byOldestReply;
 
     /** A key's partition, and the position of that partition's next key. */
     record Link(String partition, long next) {
@@ -68,6 +74,7 @@ final class KeyPartitions {
         this.rows = rows;
         this.byKeys = new PartitionRanking(rows, BY_KEYS);
         this.byReplies = new PartitionRanking(rows, BY_REPLIES);
+        this.byOldestReply = new PartitionRanking(rows, BY_OLDEST_REPLY);
     }
 
     static byte[] rowKey(long... numbers) {
@@ -101,14 +108,26 @@ final class KeyPartitions {
         return new Link(in.text(), in.number() - 1);
     }
 
-    /** The position of the oldest key of the partition with the most bytes of keys, or {@link #NONE}. */
-    long nextKeyToEvict() {
-        return byKeys.first();
+    /** The position of the oldest key of the partition with the most bytes of keys, or {@link #NONE} if it is small. */
+    long oldestKeyOfLargest(long totalBytes) {
+        return ifLarge(byKeys.first(), Usage::keyBytes, totalBytes);
     }
 
-    /** The same for replies. */
-    long nextReplyToEvict() {
-        return byReplies.first();
+    /** The same for replies, except that the oldest reply of all is next if no partition is large. */
+    long nextReplyToEvict(long totalBytes) {
+        long position = ifLarge(byReplies.first(), Usage::replyBytes, totalBytes);
+        return position == NONE ? byOldestReply.first() : position;
+    }
+
+    /** A partition's latest key is the likeliest to be retried, so it waits for its turn whatever its size. */
+    private long ifLarge(long position, ToLongFunction<Usage> bytes, long totalBytes) {
+        if (position == NONE) {
+            return NONE;
+        }
+        Usage usage = usageOf(linkAt(position).partition());
+        return position != usage.last() && PartitionUsage.isLarge(bytes.applyAsLong(usage), totalBytes)
+                ? position
+                : NONE;
     }
 
     /** Adds the latest key of a partition. */
@@ -160,5 +179,10 @@ final class KeyPartitions {
         rows.replace(new Row(usageKey(partition), before.value()), after.value());
         byKeys.move(before.keyBytes(), before.first(), after.keyBytes(), after.first());
         byReplies.move(before.replyBytes(), before.repliesFrom(), after.replyBytes(), after.repliesFrom());
+        byOldestReply.move(
+                Long.signum(before.replyBytes()),
+                before.repliesFrom(),
+                Long.signum(after.replyBytes()),
+                after.repliesFrom());
     }
 }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * that are written in random order hold only a position, which keeps compactions cheap.
  *
  * <p>Once a leader has logged a partition rule, room is made by evicting the oldest keys and replies of the largest
- * partition instead, a few in each entry. Keys from before that are first listed by their entities, also a few at a
- * time, and nothing is evicted until all are.
+ * partition instead, a few in each entry. If even that one is small, the oldest of all are evicted. Keys from before
+ * the rule are first listed by their entities, also a few at a time, and nothing is evicted until all are.
  */
 public final class RowKeys implements IdempotencyKeys {
     /** More than an entry can add. Replicas compare their rows, so it must never change. */
@@ -140,7 +140,7 @@ public final class RowKeys implements IdempotencyKeys {
 
     @Override
     public @Nullable Share largestShare() {
-        long position = partitioned ? partitions.nextKeyToEvict() : KeyPartitions.NONE;
+        long position = partitioned ? partitions.oldestKeyOfLargest(keyBytes()) : KeyPartitions.NONE;
         return position == KeyPartitions.NONE
                 ? null
                 : shareOf(partitions.linkAt(position).partition());
@@ -252,7 +252,7 @@ public final class RowKeys implements IdempotencyKeys {
 
     private void evictRepliesByPartition(long bytesMax) {
         for (long left = bytesMax; left > 0 && listedUntil == end && repliesExceedLimit(); ) {
-            long position = partitions.nextReplyToEvict();
+            long position = partitions.nextReplyToEvict(replyBytes);
             if (position == KeyPartitions.NONE) {
                 return;
             }
@@ -315,7 +315,8 @@ public final class RowKeys implements IdempotencyKeys {
         for (int left = DELETIONS_PER_ENTRY; left > 0 && count > 0; left--) {
             OldestKeys.Stored key = oldestIfDropped();
             if (key == null && partitioned && listedUntil == end && keyExcess() > 0) {
-                key = oldest.at(partitions.nextKeyToEvict());
+                long position = partitions.oldestKeyOfLargest(keyBytes());
+                key = oldest.at(position == KeyPartitions.NONE ? first : position);
             }
             if (key == null) {
                 return;

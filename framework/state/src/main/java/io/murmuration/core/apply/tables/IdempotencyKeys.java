@@ -89,7 +89,7 @@ public interface IdempotencyKeys {
         return new Share("", keyBytes(), oldest());
     }
 
-    /** The partition whose keys are the next to be dropped early; null if no partitions are known. */
+    /** The partition whose keys are the next to be dropped early; null if the oldest of all are. */
     default @Nullable Share largestShare() {
         return null;
     }
