@@ -31,10 +31,17 @@ final class PartitionMutants {
                         .patch("core/apply/leader/PartitionShares.java", "room.get().free() / 2", "4L << 20")
                         .caughtByUnitTest(SHARES + "theLargestBacklogIsRefusedBeforeAnotherPartitionLosesItsKeys"),
                 Mutant.of("large partition uses the backlog's reserve", SOURCE, "the backlog has no bound")
-                        .patch("core/apply/leader/PartitionShares.java", "own.count() + 1,", "1,")
+                        .patch("core/apply/leader/PartitionShares.java", "own.count() + added.count(),", "1,")
                         .withFaults(SimulatorTrial.LEDGER + "UNRELIABLE_RECEIVER")
                         .caughtBy("BACKLOG_BOUND")
                         .from(46),
+                Mutant.of("reserve ignores the size of a change", SOURCE, "each tenant adds a broadcast")
+                        .patch("core/apply/leader/PartitionShares.java", "own.bytes() + added.bytes()", "own.bytes()")
+                        .caughtByUnitTest(SHARES + "aFullBacklogRefusesALargeFirstCommandOfAPartition"),
+                Mutant.of("refused timer is retried at once", SOURCE, "an idle leader fills its log")
+                        .patch("core/apply/leader/ResumeSchedule.java", "dropRefused(used);", "")
+                        .caughtByUnitTest(
+                                SHARES + "timersThatEmitTooMuchForTheReserveWaitQuietlyAndHoldUpNoOtherPartition"),
                 Mutant.of("delivered effect stays on its partition's count", SOURCE, "a quiet tenant is refused")
                         .patch("core/apply/rows/RowEffects.java", "charge(first, effect, -1);", "")
                         .caughtByUnitTest(SHARES + "thePartitionsThatFillTheBacklogAreRefusedAlone"),

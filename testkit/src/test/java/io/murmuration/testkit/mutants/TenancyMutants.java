@@ -27,7 +27,7 @@ final class TenancyMutants {
                 of("large effects refuse every partition", "a small effect is refused", SharedLimit.EFFECT_BYTES)
                         .patch(BACKLOG, ADMITS, "why == null"),
                 of("a full backlog holds the timers of every partition", "a timer never fires", SharedLimit.EFFECTS)
-                        .patch(BACKLOG, "!shares.admits(shares.of(timer))", "true"),
+                        .patch(BACKLOG, "!shares.admitsEffectsOf(change)", "true"),
                 of(
                                 "large partitions use up the backlog's reserve",
                                 "a first effect is refused",

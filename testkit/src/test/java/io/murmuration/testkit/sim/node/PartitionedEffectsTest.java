@@ -16,9 +16,12 @@ import io.murmuration.machine.internal.Request;
 import io.murmuration.testkit.sim.model.SimCodec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The effects of tenants whose names begin with "loud" fail or hang, and the others must not notice. */
 final class PartitionedEffectsTest {
@@ -38,6 +41,8 @@ final class PartitionedEffectsTest {
     record FailLater(String tenant, String text) implements Change, Command<Void> {}
 
     record Broadcast(String tenant) implements Change, Command<Void> {}
+
+    record BroadcastLater(String tenant) implements Change, Command<Void> {}
 
     record Charge(String tenant) implements Change, Command<Void>, SimCodec.Heavy {}
 
@@ -85,6 +90,10 @@ final class PartitionedEffectsTest {
                                 .withActions(IntStream.range(0, 2 * LIMIT)
                                         .mapToObj(n -> new Action.Emit("k" + n, new Mail(broadcast.tenant(), "")))
                                         .toList()))
+                .on(
+                        BroadcastLater.class,
+                        (sum, later, meta) ->
+                                Applied.of(sum).schedule("t", Duration.ofMillis(5), new Broadcast(later.tenant())))
                 .on(Fail.class, (sum, fail, meta) -> {
                     throw new IllegalStateException("planted");
                 })
@@ -177,7 +186,14 @@ final class PartitionedEffectsTest {
     @Test
     void partitionsThatExceedTheLimitInOneFoldLeaveRoomForOthers() {
         start(scoped());
-        IntStream.range(0, 4).forEach(n -> leader.ask(null, new Broadcast("loud" + n)));
+        leader.results = mail -> new Broadcast(((Mail) mail).tenant());
+        leader.handler = mail -> down;
+        IntStream.range(0, 4).forEach(n -> sends("loud" + n, "first", "first"));
+        leader.handler = mail -> ((Mail) mail).text().isEmpty() ? down : null;
+        leader.pass(200);
+        leader.results = mail -> null;
+        leader.handler = mail -> isLoud(mail) ? down : null;
+        leader.delivered.clear();
         assertThat(leader.view().effects()).isGreaterThanOrEqualTo(6 * LIMIT);
 
         assertThat(IntStream.range(0, 3)).allMatch(n -> sends("quiet", "k" + n, ""));
@@ -442,5 +458,76 @@ final class PartitionedEffectsTest {
         leader.handler = effect -> null;
         leader.pass(5_000);
         assertThat(leader.view().effects()).isZero();
+    }
+
+    @Test
+    void aFullBacklogRefusesALargeFirstCommandOfAPartition() {
+        start(scoped().limitingEffects(100_000, 50_000));
+        IntStream.range(0, 100).forEach(n -> sends("loud" + n, "k".repeat(2_000), ""));
+        assertThat(leader.view().effectBytes()).isBetween(50_000L, 53_000L);
+        assertQuietIsServed(3);
+
+        start(scoped());
+        IntStream.range(0, 10).forEach(n -> leader.ask(null, new Broadcast("loud" + n)));
+        assertThat(leader.view().effects()).isEqualTo(2 * LIMIT);
+    }
+
+    @Test
+    void timersThatEmitTooMuchForTheReserveWaitQuietlyAndHoldUpNoOtherPartition() {
+        start(scoped());
+        IntStream.range(0, 10).forEach(n -> leader.ask(null, new BroadcastLater("loud" + n)));
+        leader.pass(100);
+        assertThat(leader.view().effects()).isEqualTo(2 * LIMIT);
+        assertThat(leader.view().blocked().parked()).isEqualTo(9);
+
+        // Each delivery is a reason to look at the parked timers again.
+        long index = leader.machine.appliedState().applied().index();
+        assertQuietIsServed(40);
+        assertThat(leader.machine.appliedState().applied().index() - index).isLessThan(2 * 40 + 30);
+
+        leader.delivered.clear();
+        leader.handler = mail -> down;
+        IntStream.range(0, 50).forEach(n -> leader.ask(null, new Later("quiet", "k" + n, "")));
+        leader.pass(50);
+        assertThat(leader.view().blocked().parked()).isEqualTo(9 + 25);
+        leader.handler = mail -> isLoud(mail) ? down : null;
+        leader.pass(10_000);
+        assertThat(leader.delivered).hasSize(50);
+
+        leader.handler = mail -> null;
+        leader.pass(5_000);
+        assertThat(leader.delivered).hasSize(50 + 10 * 2 * LIMIT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void partitionsOfAnySizesKeepTheBacklogBoundedAndLoseNothingBelowTheLimit(long seed) {
+        int limit = 40_000;
+        start(scoped().limitingEffects(100_000, limit));
+        leader.hangs = PartitionedEffectsTest::isLoud;
+        Random random = new Random(seed);
+        for (int n = 0; n < 300; n++) {
+            String tenant = "loud" + random.nextInt(1 << random.nextInt(12));
+            String key = "k".repeat(random.nextInt(3_500)) + n;
+            long before = leader.view().effectBytes();
+            if (random.nextInt(3) < seed - 1) {
+                leader.ask(null, new Later(tenant, key, ""));
+                leader.pass(6);
+            } else {
+                assertThat(sends(tenant, key, "") || before >= limit / 10 * 9)
+                        .isTrue();
+            }
+        }
+        assertThat(leader.view().effectBytes()).isBetween((long) limit, 3L * limit);
+
+        long index = leader.machine.appliedState().applied().index();
+        leader.pass(50);
+        assertThat(leader.machine.appliedState().applied().index())
+                .as("parked timers wait without log entries")
+                .isLessThan(index + 5);
+        leader.hangs = mail -> false;
+        leader.handler = mail -> null;
+        leader.pass(5_000);
+        assertThat(leader.view().blocked().parked()).isZero();
     }
 }

@@ -52,7 +52,7 @@ final class BacklogCheck {
         }
         limit = shares.limit();
         if (next.timer() != null && state.rules().holdsTimers()) {
-            String queue = queueFor(next.timer(), change.actions());
+            String queue = queueFor(next.timer(), change);
             return queue == null ? null : new Refusal(FailureCause.BACKLOG_FULL, "", "", null, queue);
         }
         String why = next.effect() == null ? whyFullForCommand(change) : whyFullForResult(next.effect(), change);
@@ -82,7 +82,8 @@ final class BacklogCheck {
         EffectBacklog.QueueSize own = shares.useOf(partition);
         return String.format(
                 Locale.ROOT,
-                "the backlog is full, and about %,d effects (%,d bytes) of its own partition await delivery.",
+                "the backlog is full, and the command's effects would exceed the share of its partition, of which about"
+                        + " %,d effects (%,d bytes) await delivery.",
                 own.count(),
                 own.bytes());
     }
@@ -175,18 +176,17 @@ final class BacklogCheck {
     }
 
     /**
-     * The name of an effect key for which a timer with these actions must be parked, or null if it may fire. Only
+     * The name of an effect key for which a timer with this change must be parked, or null if it may fire. Only
      * earlier timers hold it up, so no two wait for each other.
      */
-    private @Nullable String queueFor(ManagedState.Timer timer, List<Prepared> actions) {
+    private @Nullable String queueFor(ManagedState.Timer timer, Change change) {
         Timers timers = state.managed().timers;
+        boolean full = effects().room(limit) == 0 && !shares.admitsEffectsOf(change);
         String found = null;
-        for (Prepared each : actions) {
+        for (Prepared each : change.actions()) {
             if (each.action() instanceof Action.Emit emit) {
                 String queue = ManagedState.nameOf(emit.key());
-                boolean waits = (effects().room(limit) == 0 && !shares.admits(shares.of(timer)))
-                        || effects().roomOf(queue, limit) == 0
-                        || timers.isBehind(timer, queue);
+                boolean waits = full || effects().roomOf(queue, limit) == 0 || timers.isBehind(timer, queue);
                 if (waits && (found == null || new ManagedState.Parked(queue).equals(timer.hold()))) {
                     found = queue;
                 }

@@ -4,8 +4,10 @@ import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Change;
 import io.murmuration.core.apply.HeapData;
 import io.murmuration.core.apply.HeapQuota;
+import io.murmuration.core.apply.ManagedTables.Prepared;
 import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.rows.RowEffects;
+import io.murmuration.core.apply.tables.EffectBacklog;
 import io.murmuration.core.apply.tables.EffectBacklog.QueueSize;
 import io.murmuration.core.apply.tables.PartitionUse;
 import io.murmuration.core.model.Codec;
@@ -20,10 +22,11 @@ import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,38 +131,48 @@ final class PartitionShares {
         return effects().useBy(payers).of(partition);
     }
 
+    /** Whether a partition may emit the smallest effect into a full backlog. */
+    boolean admitsAny(@Nullable String partition) {
+        return admits(partition, new QueueSize(1, 1));
+    }
+
     /**
-     * Whether a partition may emit into a full backlog: half of the limit would suffice if no partition held more than
-     * this one. So each of n partitions may hold 1/2n of the limit, and the total grows only with the logarithm of n.
-     * What a larger one holds does not matter, because one fold, results and sent commands can take it to any size.
+     * Whether a partition may add to a full backlog: half of the limit would suffice if no partition held more than
+     * this one then does. So each of n partitions may hold 1/2n of the limit, and the total grows only with the
+     * logarithm of n. What a larger one holds does not matter, because results and sent commands can take it to any
+     * size.
      */
-    boolean admits(@Nullable String partition) {
+    private boolean admits(@Nullable String partition, QueueSize added) {
         if (partition == null) {
             return false;
         }
         MachineOptions.Backlog limit = limit();
         PartitionUse use = effects().useBy(payers);
         QueueSize own = use.of(partition);
-        QueueSize levelled = use.totalUpTo(own.count() + 1, own.bytes() + 1);
+        QueueSize levelled = use.totalUpTo(own.count() + added.count(), own.bytes() + added.bytes());
         return levelled.count() <= limit.effects() - limit.effects() / 2 && levelled.bytes() <= limit.bytes() / 2;
     }
 
-    /**
-     * Whether the partitions that pay for a change's effects may all emit into a full backlog. An answer counts toward
-     * the partition that has asked, because only its fold can hold the answer up.
-     */
+    /** Whether the partitions that pay for a change's effects may all add them to a full backlog. */
     boolean admitsEffectsOf(Change change) {
-        return apply() && payersOf(change).allMatch(this::admits);
+        return apply() && addedBy(change).entrySet().stream().allMatch(each -> admits(each.getKey(), each.getValue()));
     }
 
-    private Stream<@Nullable String> payersOf(Change change) {
+    /** An answer counts toward the partition that has asked, because only its fold can hold the answer up. */
+    private Map<@Nullable String, QueueSize> addedBy(Change change) {
         String own = of(change);
-        return change.actions().stream()
-                .filter(each -> each.action() instanceof Action.Emit)
-                .map(each -> RequestOrAnswer.in(((Action.Emit) each.action()).effect()) instanceof Response<?, ?> answer
-                        ? rule.ofKey(answer.sender())
-                        : own)
-                .distinct();
+        Map<@Nullable String, QueueSize> added = new HashMap<>();
+        for (Prepared each : change.actions()) {
+            if (each.action() instanceof Action.Emit emit) {
+                added.merge(
+                        RequestOrAnswer.in(emit.effect()) instanceof Response<?, ?> answer
+                                ? rule.ofKey(answer.sender())
+                                : own,
+                        new QueueSize(1, EffectBacklog.bytesOf(emit.key(), Objects.requireNonNull(each.value()))),
+                        (sum, one) -> new QueueSize(sum.count() + 1, sum.bytes() + one.bytes()));
+            }
+        }
+        return added;
     }
 
     /**
@@ -168,7 +181,7 @@ final class PartitionShares {
      */
     boolean addsToLarger(ManagedState.Effect sent, Change change) {
         String receiver = of(change);
-        if (receiver == null || payersOf(change).noneMatch(receiver::equals)) {
+        if (receiver == null || !addedBy(change).containsKey(receiver)) {
             return false;
         }
         String sender = payers.apply(effects().ownerOfFirst(ManagedState.nameOf(sent.key())), sent);

@@ -7,8 +7,11 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.machine.MachineOptions;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +28,9 @@ final class ResumeSchedule {
 
     /** How many effect keys a step examines for the reserve of a full backlog. */
     private static final int RESERVE_QUEUES_MAX = 32;
+
+    /** How long that search pauses after it has met a timer that emits too much for the reserve, in log time. */
+    private static final long SEARCH_PAUSE_MILLIS = 1_000;
 
     private final AppliedState<?> state;
     private final PartitionShares shares;
@@ -49,6 +55,10 @@ final class ResumeSchedule {
 
     private int searchesLeft = 1;
     private int effectsBefore;
+    private long searchDueMillis;
+
+    /** The first timer of each key in the last wave, if that was for the reserve. */
+    private final Map<String, ManagedState.@Nullable Timer> tried = new HashMap<>();
 
     private final CauseProbes probes;
 
@@ -83,7 +93,7 @@ final class ResumeSchedule {
             return false;
         }
         ManagedState.Timer first = tables.timers.firstIn(queue);
-        return first != null && hasRoom(queue) && shares.admits(shares.of(first));
+        return first != null && hasRoom(queue) && shares.admitsAny(shares.of(first));
     }
 
     /** Rows can hold more keys than the heap, so a scan finds the others later. */
@@ -133,12 +143,26 @@ final class ResumeSchedule {
                 probes.ended(probed, wave, used);
             }
             wave = 0;
+            dropRefused(used);
         }
         List<Payload> entries = !holds && hasHeld() ? released() : forOtherCauses();
         wave = entries.size();
         appliedBefore = state.counts().resumes();
         unusedBefore = state.counts().unusedResumes();
         return entries;
+    }
+
+    /** A key whose timer the reserve has refused is tried again only when it changes, or a search finds it. */
+    private void dropRefused(int used) {
+        if (used == 0 && !tried.isEmpty()) {
+            searchDueMillis = state.time().elapsedMillis() + SEARCH_PAUSE_MILLIS;
+        }
+        tried.forEach((queue, timer) -> {
+            if (Objects.equals(timer, tables.timers.firstIn(queue))) {
+                forReserve.remove(queue);
+            }
+        });
+        tried.clear();
     }
 
     /** Whether timers remain that a hold has parked. No other timer may overtake them. */
@@ -164,14 +188,18 @@ final class ResumeSchedule {
 
     /** Whether log time must pass even without commands. */
     boolean needsTime() {
-        return !probes.isEmpty();
+        return !probes.isEmpty() || (searchesLeft > 0 && isSearchPaused());
+    }
+
+    private boolean isSearchPaused() {
+        return state.time().elapsedMillis() < searchDueMillis;
     }
 
     /** Any delivery can make a partition small, so a search of all keys follows it, a few in each step. */
     private List<Payload> forReserve() {
         searchesLeft = tables.effects.count() < effectsBefore ? 2 : searchesLeft;
         effectsBefore = tables.effects.count();
-        if (searchesLeft > 0 && forReserve.isEmpty()) {
+        if (searchesLeft > 0 && forReserve.isEmpty() && !isSearchPaused()) {
             List<String> page = tables.timers.queuesAfter(searched);
             forReserve.addAll(page.subList(0, Math.min(page.size(), RESERVE_QUEUES_MAX)));
             searched = page.size() > RESERVE_QUEUES_MAX ? page.get(RESERVE_QUEUES_MAX - 1) : "";
@@ -184,6 +212,7 @@ final class ResumeSchedule {
             if (mayUseReserve(queue)) {
                 entries.add(new Payload.Resume(queue));
                 forReserve.add(queue);
+                tried.put(queue, tables.timers.firstIn(queue));
             }
         }
         return entries;

@@ -1,5 +1,6 @@
 package io.murmuration.core.apply.tables;
 
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.MachineOptions;
 import java.util.Collection;
@@ -106,7 +107,11 @@ public abstract class EffectBacklog {
     }
 
     public static long bytesOf(ManagedState.Effect effect) {
-        return (long) OVERHEAD + effect.key().length() + effect.value().size();
+        return bytesOf(effect.key(), effect.value());
+    }
+
+    public static long bytesOf(String key, Encoded value) {
+        return (long) OVERHEAD + key.length() + value.size();
     }
 
     /** How many more effects the backlog admits, if they are small. */
