@@ -221,9 +221,7 @@ public record GroupSettings(
                         unusable);
             }
             throw new IllegalArgumentException(
-                    unusable.getMessage() + "; use the format shown in this library's reference.conf, and write node"
-                            + " names as [n1, n2].",
-                    unusable);
+                    unusable.getMessage() + "; use the format shown in this library's reference.conf.", unusable);
         }
     }
 

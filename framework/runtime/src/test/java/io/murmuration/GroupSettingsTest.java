@@ -31,6 +31,13 @@ class GroupSettingsTest {
     }
 
     @Test
+    void theRemedyForAMalformedValueFitsItsKey() {
+        assertThatThrownBy(() -> with("murmuration.ask-timeout = ten"))
+                .hasMessageContaining("murmuration.ask-timeout")
+                .hasMessageNotContaining("node names");
+    }
+
+    @Test
     void namesAMissingReferenceFileAsTheCause() {
         assertThatThrownBy(() -> GroupSettings.from(ConfigFactory.parseString("murmuration.node = n1")))
                 .isInstanceOf(IllegalArgumentException.class)
