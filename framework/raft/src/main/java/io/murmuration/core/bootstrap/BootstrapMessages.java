@@ -63,7 +63,8 @@ final class BootstrapMessages {
         return "The group knows " + old + ", but this disk belongs to " + self + ": the disk of " + node
                 + " was lost or replaced, or another process uses the name " + node + ". It never votes under"
                 + " its old identity, and the group continues without it while a majority of the voters is running."
-                + " Start " + node + " with its own, most recent data directory, never with an older copy,"
+                + replacedByService() + " Otherwise start " + node
+                + " with its own, most recent data directory, never with an older copy,"
                 + " which would have forgotten votes and acknowledgements. Or call"
                 + " admin().members().replace(\"" + node + "\") to replace the lost disk with this one." + orRun(node);
     }
@@ -78,14 +79,19 @@ final class BootstrapMessages {
     static String stranger(Peer known, Peer from) {
         String node = from.node();
         return "The group knows " + known + ", but " + from + " asks to take part: the disk of " + node
-                + " was lost or replaced, or two processes use the name " + node + ". To admit it under that name,"
-                + " call admin().members().replace(\"" + node + "\")." + orRun(node);
+                + " was lost or replaced, or two processes use the name " + node + "." + replacedByService()
+                + " Otherwise, to admit it under that name, call admin().members().replace(\"" + node + "\")."
+                + orRun(node);
     }
 
     private static String orRun(String node) {
         return " The command for that is " + Remedy.command("members replace " + node) + ". It needs a leader;"
-                + " without one, run explain on the other members. A sharded service replaces a lost disk by itself,"
-                + " unless murmuration.replace-lost is manual.";
+                + " without one, run explain on the other members.";
+    }
+
+    /** Precedes the manual remedies, which an operator would otherwise apply to each shard. */
+    private static String replacedByService() {
+        return " A sharded service replaces a lost disk by itself, unless murmuration.replace-lost is manual.";
     }
 
     static String notBootstrapped(String node) {

@@ -124,9 +124,10 @@ class LostDiskTest {
                     }
                     Status status = await(replica, "waiting");
                     assertThat(status.problem())
-                            .contains(
+                            .containsSubsequence(
                                     "lost or replaced",
                                     "never votes under its old identity",
+                                    "replaces a lost disk by itself",
                                     "never with an older copy");
                     assertThat(status.leader()).isNull();
                     return null;
