@@ -194,7 +194,10 @@ final class Failures {
             warn(source, failure);
             return retry(Code.UNAVAILABLE, outcome, "This node does not serve the request now.");
         } else if (RefusalCause.NODES_AWAITED.isQuotedIn(failure.getMessage())) {
-            return retry(Code.UNAVAILABLE, outcome, "The service is waiting for more nodes to start." + SEE_LOG);
+            return retry(
+                    Code.UNAVAILABLE,
+                    outcome,
+                    "The service is waiting for more nodes to start, or has not been created." + SEE_LOG);
         }
         return retry(Code.UNAVAILABLE, outcome, "No leader answered in time, or earlier requests took too long.");
     }

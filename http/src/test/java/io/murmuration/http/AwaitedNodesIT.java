@@ -95,7 +95,9 @@ final class AwaitedNodesIT {
             Wire.Reply reply = Wire.post(port, "/add", "{\"name\": \"a\"}");
 
             assertThat(reply.status()).isEqualTo(503);
-            assertThat(reply.body()).contains("waiting for more nodes").doesNotContain("No leader");
+            assertThat(reply.body())
+                    .contains("waiting for more nodes", "has not been created")
+                    .doesNotContain("No leader");
             await().atMost(LONG)
                     .untilAsserted(() ->
                             assertThat(logged).anyMatch(line -> line.startsWith("[counts") && line.contains(missing)));
