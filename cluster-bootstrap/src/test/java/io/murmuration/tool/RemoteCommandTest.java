@@ -91,6 +91,18 @@ final class RemoteCommandTest {
     }
 
     @Test
+    void listsShardsInTheOrderOfTheirNumbers() {
+        serve("groups", 200, """
+                {"node": "n1", "healthy": true, "groups": [
+                 {"group": "s-1-of-12", "node": "n1", "leader": "n1", "healthy": true},
+                 {"group": "s-10-of-12", "node": "n1", "leader": "n1", "healthy": true},
+                 {"group": "s-2-of-12", "node": "n1", "leader": "n1", "healthy": true}]}""");
+
+        assertThat(CommandRun.of("status", "--url", url).exits(0).out())
+                .containsSubsequence("s-1-of-12", "s-2-of-12", "s-10-of-12");
+    }
+
+    @Test
     void tellsAnUnreachableNodeFromAnUnhealthyCluster() {
         serve("groups", 200, GROUPS);
         String down = "http://127.0.0.1:" + FreePorts.take(1).get(0);

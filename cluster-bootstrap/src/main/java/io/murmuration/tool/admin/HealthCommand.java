@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Option;
 /** Collects a report from each node, once or until all are healthy. */
 abstract class HealthCommand<G extends ReplicaHealth> extends ServiceCommand {
     private static final Duration RETRY = Duration.ofMillis(250);
+    private static final Pattern SHARD_NUMBER = Pattern.compile("(?<=-)[0-9]{1,5}(?=-of-)");
 
     @Option(names = "--wait", description = "Wait until all is healthy, by default for up to 5m.")
     private boolean wait;
@@ -57,8 +59,9 @@ abstract class HealthCommand<G extends ReplicaHealth> extends ServiceCommand {
             List<NodeClient> nodes = awaitNodes();
             Round round = new Round();
             nodes.forEach(round::ask);
-            List<G> groups =
-                    round.groups.stream().sorted(Comparator.comparing(G::group)).toList();
+            List<G> groups = round.groups.stream()
+                    .sorted(Comparator.comparing(group -> sortKey(group.group())))
+                    .toList();
             List<String> conflicts = GroupIds.conflicts(groups);
             boolean healthy = conflicts.isEmpty() && round.healthy;
             List<String> problems = round.problems;
@@ -84,6 +87,13 @@ abstract class HealthCommand<G extends ReplicaHealth> extends ServiceCommand {
                 return healthy && (wait || problems.size() == onlyPrinted) ? ExitCodes.FINE : ExitCodes.PROBLEM;
             }
         }
+    }
+
+    /** Pads the number of a shard, so that shard 2 comes before shard 10. */
+    private static String sortKey(String group) {
+        return SHARD_NUMBER
+                .matcher(group)
+                .replaceAll(number -> "0".repeat(5 - number.group().length()) + number.group());
     }
 
     /** With {@code --wait}, the node that names the others may be restarting. */
