@@ -54,8 +54,9 @@ public final class HealthRoutes implements ManagementRouteProvider {
                 && done.response().status().isFailure())) {
             return result;
         }
-        String cause = ready.cause();
-        String text = body.getData().utf8String() + "\n" + cause + " For details, run \"murmuration explain\".\n";
+        // Pekko names a check written in Java by the class of its own adapter, which identifies nothing.
+        String verdict = body.getData().utf8String().replaceFirst(": Check \\[\\S*\\$Lambda\\S*] not ok$", ".");
+        String text = verdict + "\n" + ready.cause() + " For details, run \"murmuration explain\".\n";
         HttpResponse response = done.response();
         return new RouteResult.Complete((org.apache.pekko.http.scaladsl.model.HttpResponse) response.withEntity(text));
     }

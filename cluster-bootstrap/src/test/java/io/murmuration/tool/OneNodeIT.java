@@ -5,6 +5,9 @@ import static io.murmuration.tool.AdminNodes.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -18,12 +21,14 @@ import io.murmuration.sharding.ShardedService;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Follows the manual's procedures with a service that starts on one node. */
 @Tag("slow")
@@ -138,6 +144,46 @@ public final class OneNodeIT {
         nodes.run(ALL, "ok-to-stop n1 --wait").exits(0);
         nodes.stop("n1");
         assertThat(balances(second, "c", CALLERS)).isEqualTo(acknowledged);
+    }
+
+    @Test
+    void aNodeThatMayNotBootstrapSaysSoWithoutInternalNames() throws IOException {
+        start("n1", NEVER);
+
+        HttpURLConnection check = (HttpURLConnection)
+                URI.create(nodes.url("n1") + "/ready").toURL().openConnection();
+        try {
+            assertThat(check.getResponseCode()).isEqualTo(500);
+            assertThat(new String(check.getErrorStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .contains("Not Healthy", "murmuration explain")
+                    .doesNotContain("Lambda");
+        } finally {
+            check.disconnect();
+        }
+    }
+
+    @Test
+    void aNewNodeDoesNotReportThatItHasLostAMembership() {
+        definition = resharded();
+        List<String> logged = new CopyOnWriteArrayList<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                logged.add(event.getFormattedMessage());
+            }
+        };
+        Logger log = (Logger) LoggerFactory.getLogger("io.murmuration.sharding");
+        appender.start();
+        log.addAppender(appender);
+        try {
+            result(start("n1", "--bootstrap").ready());
+            start("n2", "--members", ALL, NEVER);
+
+            await().atMost(LONG).until(() -> logged.stream().anyMatch(line -> line.contains("erasing this replica")));
+            assertThat(logged).noneMatch(line -> line.contains("no longer a member"));
+        } finally {
+            log.detachAppender(appender);
+        }
     }
 
     @Test

@@ -121,7 +121,10 @@ final class ReplicaTasks {
                     + " --confirm " + group + "\" with this node's URL."));
         }
         if (!retry) {
-            log.info("[{}/{}] erasing this replica (it is no longer a member)", group, node);
+            String why = status.replicaRole().isStarting()
+                    ? "it has not joined the group, and is not needed there"
+                    : "it is no longer a member";
+            log.info("[{}/{}] erasing this replica ({})", group, node, why);
         }
         // After a rollback the reported voters may have nothing, and the map needs time to show that.
         boolean settled = now - releasedSince.getOrDefault(shard.number(), now) >= settleNanos;
