@@ -391,6 +391,14 @@ final class SqlIT {
     }
 
     @Test
+    void anUnknownTableLeadsToTheListOfTables() {
+        assertThat(CommandRun.of("sql", copy, "select * from pets").exits(2).err())
+                .contains("pets does not exist", "entities", "Leave out the query")
+                .doesNotContain("Did you mean");
+        assertThat(CommandRun.of("sql", copy).exits(0).out()).contains("entities");
+    }
+
+    @Test
     void aDatabaseThatIsNoSavedCopyIsNotReplaced() throws SQLException {
         Path own = root.resolve("own.duckdb");
         DriverManager.getConnection("jdbc:duckdb:" + own).close();

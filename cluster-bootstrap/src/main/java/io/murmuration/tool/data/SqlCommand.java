@@ -178,6 +178,10 @@ public final class SqlCommand extends BackupTaker {
         } catch (SQLException failure) {
             List<String> lines = String.valueOf(failure.getMessage())
                     .replaceFirst("(?s)^Invalid Input Error: Attempting to execute an unsuccessful.*?\\nError: ", "")
+                    // DuckDB suggests its own system tables, and a temporary copy has only those of the query.
+                    .replaceFirst(
+                            "^(Catalog Error: Table with name .* does not exist!)(\\s*Did you mean .*)?",
+                            "$1 The first kind is called entities. Leave out the query to list all tables.")
                     .lines()
                     .filter(line -> !line.isBlank())
                     .toList();
