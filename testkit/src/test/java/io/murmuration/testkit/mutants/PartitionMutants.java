@@ -38,8 +38,8 @@ final class PartitionMutants {
                 Mutant.of("reserve ignores the size of a change", SOURCE, "each tenant adds a broadcast")
                         .patch("core/apply/leader/PartitionShares.java", "own.bytes() + added.bytes()", "own.bytes()")
                         .caughtByUnitTest(SHARES + "aFullBacklogRefusesALargeFirstCommandOfAPartition"),
-                Mutant.of("refused timer is retried at once", SOURCE, "an idle leader fills its log")
-                        .patch("core/apply/leader/ResumeSchedule.java", "dropRefused(used);", "")
+                Mutant.of("each delivery retries refused timers", SOURCE, "the leader fills its log")
+                        .patch("core/apply/leader/ResumeSchedule.java", " && !isSearchPaused()", "")
                         .caughtByUnitTest(
                                 SHARES + "timersThatEmitTooMuchForTheReserveWaitQuietlyAndHoldUpNoOtherPartition"),
                 Mutant.of("delivered effect stays on its partition's count", SOURCE, "a quiet tenant is refused")
