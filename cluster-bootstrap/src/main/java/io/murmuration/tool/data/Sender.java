@@ -136,15 +136,17 @@ final class Sender {
 
     /**
      * For how long a shard has certainly kept every key. A full one drops keys early, and so may one whose limits were
-     * lower. Half of the retention leaves room for clocks that differ.
+     * lower at any time since the run began. Half of the retention leaves room for clocks that differ.
      */
     private static Duration keyTimeOf(JsonNode room, JsonNode atStart) {
         long millis = room.path("bytes").asLong() == 0 ? 0 : room.path("millis").asLong() / 2;
         boolean sameLimits = Stream.of("millis", "limitBytes")
                 .allMatch(limit ->
                         room.path(limit).asLong() == atStart.path(limit).asLong());
+        boolean keptAll =
+                sameLimits && room.path("keptFrom").asLong() <= atStart.path("end").asLong();
         return Duration.ofMillis(
-                sameLimits ? millis : Math.min(millis, room.path("oldestMillis").asLong()));
+                keptAll ? millis : Math.min(millis, room.path("oldestMillis").asLong()));
     }
 
     /** Returns why it has stopped early, or null. */
