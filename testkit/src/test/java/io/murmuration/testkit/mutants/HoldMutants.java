@@ -36,6 +36,10 @@ final class HoldMutants {
                         .patch("core/apply/ManagedTables.java", "new StoredHold(state.held())", "new StoredHold(0)")
                         .withJobs("HOLD", "CRASH")
                         .caughtBy("MANAGED_STATE", "WORK_HELD"),
+                Mutant.of("a release of late timers never ends", "hold", "a later wrong clock fires a year's timers")
+                        .patch("core/apply/AppliedState.java", "managed.endLateRelease(next.time().clockMillis());", "")
+                        .caughtByUnitTest("io.murmuration.core.apply.ClockTimersTest"
+                                + "#aReleaseFiresTheLateTimersButDoesNotExcuseALaterJump"),
                 Mutant.of("a hold is confirmed before the leader has reported", "hold", "a timer fires after it")
                         .patch(CHANGE, "report == null || (awaitsEffects &&", "report != null && (awaitsEffects &&")
                         .withJobs("HOLD", "SLOW_MAILBOX", "HUNG_FOLD")

@@ -134,6 +134,15 @@ class SnapshotFormatTest {
         }
     }
 
+    @Test
+    void aReleaseOfLateTimersIsReadBack() {
+        ManagedState managed = ManagedState.EMPTY.holding(16);
+        Blocks stored =
+                SnapshotFormat.toBlocks(with(WireSamples.THREE.withFeatureLevel(FeatureLevel.LATEST), managed), MAX);
+
+        assertThat(SnapshotFormat.fromBlocks(stored).managed()).isEqualTo(managed);
+    }
+
     private static Snapshot withRows() {
         RowCounters counters = new RowCounters(
                 new RowCounters.OfTimers(

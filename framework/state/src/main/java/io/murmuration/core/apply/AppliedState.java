@@ -233,6 +233,7 @@ public final class AppliedState<S> {
         }
         if (rules.storesHold()) {
             OutcomeEntries.end(managed, next);
+            managed.endLateRelease(next.time().clockMillis());
         }
         FeedRows events = storedFeed();
         if (events != null) {

@@ -54,12 +54,6 @@ public final class ManagedTables {
     public long retriedUntilMillis = Long.MIN_VALUE;
 
     /**
-     * The clock at an operator's latest release of timers. It is not replicated, so loading a snapshot forgets it. Only
-     * the leader's schedule may use it.
-     */
-    public long releasedAtMillis;
-
-    /**
      * What each partition has set aside in the reserve under this node's leadership, if any has. It is not replicated,
      * and the copies for dry runs share it.
      */
@@ -147,6 +141,13 @@ public final class ManagedTables {
     public boolean hasImplausibleTimer(long clockMillis) {
         ManagedState.Timer first = timers.firstOnClock();
         return first != null && clockMillis - first.dueMillis() > LogTime.LATE_MILLIS_MAX;
+    }
+
+    /** A release lasts only until the late timers are gone, so it excuses no later jump of the clock. */
+    void endLateRelease(long clockMillis) {
+        if (hold.releasesLateTimers() && !hasImplausibleTimer(clockMillis)) {
+            hold.releaseLateTimers(false);
+        }
     }
 
     /**

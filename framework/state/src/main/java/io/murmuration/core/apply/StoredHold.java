@@ -14,19 +14,24 @@ public final class StoredHold {
     /** In the stored form: the state is from an undo, and its effects stay held until it has the list. */
     public static final int AWAITS_LIST = 8;
 
+    /** In the stored form: an operator has released the timers that are implausibly late, and some are left. */
+    public static final int RELEASES_LATE_TIMERS = 16;
+
     private Set<HeldWork> kinds;
     private boolean awaitsList;
+    private boolean releasesLateTimers;
     private long request;
     private Payload.@Nullable HoldReport report;
 
     StoredHold(int bits) {
         kinds = HeldWork.ofBits(bits);
         awaitsList = (bits & AWAITS_LIST) != 0;
+        releasesLateTimers = (bits & RELEASES_LATE_TIMERS) != 0;
     }
 
     /** The stored form. */
     int bits() {
-        return HeldWork.bits(kinds) | (awaitsList ? AWAITS_LIST : 0);
+        return HeldWork.bits(kinds) | (awaitsList ? AWAITS_LIST : 0) | (releasesLateTimers ? RELEASES_LATE_TIMERS : 0);
     }
 
     boolean awaitsList() {
@@ -35,6 +40,14 @@ public final class StoredHold {
 
     void listIsStored() {
         awaitsList = false;
+    }
+
+    public boolean releasesLateTimers() {
+        return releasesLateTimers;
+    }
+
+    void releaseLateTimers(boolean released) {
+        releasesLateTimers = released;
     }
 
     public Set<HeldWork> kinds() {

@@ -38,7 +38,7 @@ final class SystemCommands {
     private static Reply release(String words, ManagedTables tables, PreparedEntry next) {
         Reply reply = tables.hold.change(false, words, next.index());
         if (reply instanceof Reply.Replied && HeldWork.parse(words).contains(HeldWork.TIMERS)) {
-            tables.releasedAtMillis = next.time().clockMillis();
+            tables.hold.releaseLateTimers(tables.hasImplausibleTimer(next.time().clockMillis()));
         }
         return reply;
     }

@@ -88,6 +88,19 @@ final class ClockTimersTest {
     }
 
     @Test
+    void aReleaseOfLateTimersSurvivesARestartFromASnapshot() {
+        leader.submit(group.proposed("set", at(2 * DAY, "b"), at(DAY, "a"), at(31 * DAY, "c")));
+        restartAt(30 * DAY);
+
+        group.apply(group.proposed(new SystemCommand(SystemCommand.Kind.RELEASE, "timers").encoded()));
+        leader.elect();
+        assertThat(group.machine.state()).containsExactly("set", "a", "b");
+
+        restartAt(365 * DAY);
+        assertThat(group.machine.state()).containsExactly("set", "a", "b");
+    }
+
+    @Test
     void aTimeLongPastFiresAtOnceAndHoldsUpNoOther() {
         restartAt(100 * DAY);
 

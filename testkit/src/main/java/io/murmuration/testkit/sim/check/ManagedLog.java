@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.check;
 
 import io.murmuration.core.apply.DiscardedRequests;
 import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.apply.StoredHold;
 import io.murmuration.core.apply.leader.DiskCheck;
 import io.murmuration.core.apply.leader.GrowthCheck;
 import io.murmuration.core.apply.leader.SentCommands;
@@ -232,9 +233,13 @@ final class ManagedLog {
 
     private void advanceTo(long millis) {
         time = time.at(millis);
-        Timer earliest = model.nextTimer(ManagedModel.CLOCK);
-        doubtsClock = earliest != null && time.clockMillis() - earliest.dueMillis() > LATE_MILLIS_MAX;
+        doubtsClock = hasImplausibleTimer();
         model.expireKeys(time.elapsedMillis());
+    }
+
+    private boolean hasImplausibleTimer() {
+        Timer earliest = model.nextTimer(ManagedModel.CLOCK);
+        return earliest != null && time.clockMillis() - earliest.dueMillis() > LATE_MILLIS_MAX;
     }
 
     private void pass(Entry entry, @Nullable Fold fold) {
@@ -300,6 +305,7 @@ final class ManagedLog {
         if (featureLevel >= FeatureLevel.CHECKED_REPLAY && activates && !keepsWork()) {
             beginIndexChanges();
         }
+        model.held &= hasImplausibleTimer() ? ~0 : ~StoredHold.RELEASES_LATE_TIMERS;
         mayPark |= HeldWork.ofBits(model.held).contains(HeldWork.TIMERS);
         RequestModel.requireNoneLost(state, model, entry.index());
         passed.add(new Passed(model.summary(), fold != null, keyReused));
@@ -331,8 +337,11 @@ final class ManagedLog {
     }
 
     private void intervene(Entry entry, SystemCommand intervention) {
-        released |= intervention.kind() == SystemCommand.Kind.RELEASE
-                && HeldWork.parse(intervention.target()).contains(HeldWork.TIMERS);
+        if (intervention.kind() == SystemCommand.Kind.RELEASE
+                && HeldWork.parse(intervention.target()).contains(HeldWork.TIMERS)) {
+            released = true;
+            model.held |= StoredHold.RELEASES_LATE_TIMERS;
+        }
         ManagedModel.Effect discarded = InterventionModel.apply(intervention, model);
         if (discarded != null) {
             completed.put(discarded.id(), entry.id());

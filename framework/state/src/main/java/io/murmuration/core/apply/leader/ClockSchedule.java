@@ -1,7 +1,6 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
-import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.time.Deadline;
@@ -28,8 +27,7 @@ public final class ClockSchedule {
 
     /** Whether no such timer may fire at this time, because the earliest is implausibly late and was not released. */
     static boolean isTooLate(ManagedTables tables, long clockMillis) {
-        long sinceRelease = clockMillis - tables.releasedAtMillis;
-        return tables.hasImplausibleTimer(clockMillis) && (sinceRelease < 0 || sinceRelease > LogTime.LATE_MILLIS_MAX);
+        return tables.hasImplausibleTimer(clockMillis) && !tables.hold.releasesLateTimers();
     }
 
     /** Returns how many entries must be appended now. */
