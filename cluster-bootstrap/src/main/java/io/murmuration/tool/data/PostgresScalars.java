@@ -96,16 +96,17 @@ record PostgresScalars(Class<?> type, String text, String where, Consumer<String
             throw refused("fits only a double or a float.", "case when abs(%s) < 'Infinity' then %s end");
         }
         BigDecimal exact = decimal(digits);
-        if (floating && isRounded(exact, nearest(digits))) {
+        if (floating && CellText.isRounded(exact, nearest(digits))) {
             BigDecimal whole = new BigDecimal(exact.toBigInteger());
             boolean underflows =
                     exact.abs().doubleValue() < (type == Float.class ? Float.MIN_NORMAL : Double.MIN_NORMAL);
-            if (underflows || isRounded(whole, nearest(whole.toString()))) {
+            if (underflows || CellText.isRounded(whole, nearest(whole.toString()))) {
                 throw refused(
                         "has more digits than its field keeps. Declare a BigDecimal, or round it.",
                         type == Float.class ? "%s::float4" : "%s::float8");
             }
             warnings.accept("has fractions that were rounded. To keep all their digits, declare a BigDecimal.");
+            return nearest(digits).toString();
         }
         if (!WHOLE.contains(type)) {
             return digits;
@@ -130,13 +131,6 @@ record PostgresScalars(Class<?> type, String text, String where, Consumer<String
 
     private Number nearest(String digits) {
         return CellText.floating(digits, type == Float.class ? Float::valueOf : Double::valueOf);
-    }
-
-    /** Whether they differ within the digits that were written. */
-    private static boolean isRounded(BigDecimal exact, Number nearest) {
-        BigDecimal error = new BigDecimal(nearest.doubleValue()).subtract(exact).abs();
-        return error.compareTo(exact.stripTrailingZeros().ulp()) >= 0
-                && new BigDecimal(nearest.toString()).compareTo(exact) != 0;
     }
 
     private BigDecimal decimal(String digits) {

@@ -183,13 +183,13 @@ final class ValueField {
         return "A set in the field " + field + " has lost repeated elements.";
     }
 
-    /** Jackson would round a numeric key, or wrap it around. */
+    /** The fraction of a key is rounded like that of a value. */
     private String keyOf(String key, String where) {
         Class<?> declared = type.getKeyType().getRawClass();
-        if (declared == Byte.class || declared == Float.class || declared == Double.class) {
-            var unused = new PostgresScalars(declared, key, where + "." + key, this::warn).converted();
-        }
-        return JsonLines.quoted(key);
+        return JsonLines.quoted(
+                declared == Float.class || declared == Double.class
+                        ? new PostgresScalars(declared, key, where + "." + key, this::warn).converted()
+                        : key);
     }
 
     private String listOf(int size, IntFunction<String> element) {

@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.murmuration.actor.cbor.CborMapping;
 import io.murmuration.actor.cbor.CborSerializer;
+import io.murmuration.codec.cbor.ConversionTracker;
 import io.murmuration.codec.cbor.JsonTags;
 import io.murmuration.codec.cbor.MergedEntries;
 import io.murmuration.codec.cbor.Parsers;
@@ -152,17 +153,24 @@ public final class ValueJson {
 
     /** Reads a value of one of the group's types, with its aliases and migrations. */
     public Object read(Text text) throws IOException {
-        return read(formOf(text.type()).reader(), text.json(), text.tags());
+        return read(exact(formOf(text.type())), text.json(), text.tags());
     }
 
     /** Reads a value of a class as this release has it. */
     public Object read(Class<?> type, byte[] json, Map<String, Integer> tags) throws IOException {
-        return read(formOf(type).reader(), json, tags);
+        return read(exact(formOf(type)), json, tags);
     }
 
-    /** Like that, and reports the sets that have lost elements. */
+    /** Like that, but reports the sets that lose elements instead of refusing them. */
     public Object read(Class<?> type, byte[] json, Map<String, Integer> tags, MergedEntries merged) throws IOException {
         return read(merged.watching(formOf(type).reader()), json, tags);
+    }
+
+    /** The tracker turns on the checks for lost entries and fields that stored data gets. */
+    private static ObjectReader exact(Form form) {
+        return MergedEntries.REFUSED
+                .watching(form.reader())
+                .withAttribute(ConversionTracker.class, new ConversionTracker());
     }
 
     private static Object read(ObjectReader reader, byte[] json, Map<String, Integer> tags) throws IOException {
@@ -217,12 +225,7 @@ public final class ValueJson {
     }
 
     private Form formOf(CborMapping mapping) {
-        // A migration may merge keys on purpose.
-        return new Form(
-                mapping,
-                mapping.migrates()
-                        ? mapping.readerOf(migrating)
-                        : new MergedEntries(set -> {}).watching(mapping.readerOf(current)));
+        return new Form(mapping, mapping.readerOf(mapping.migrates() ? migrating : current));
     }
 
     private Form formOf(String manifest) {

@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import com.fasterxml.jackson.dataformat.cbor.CBORReadContext;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -133,9 +134,16 @@ public final class CborTree {
             case LONG -> new StoredLong(in.getLongValue());
             case BIG_INTEGER -> new StoredBigInteger(in.getBigIntegerValue());
             case FLOAT -> new StoredFloat(in.getFloatValue());
-            case DOUBLE -> new StoredDouble(in.getDoubleValue());
+            case DOUBLE ->
+                isDouble(in) ? new StoredDouble(in.getDoubleValue()) : new StoredDecimal(new BigDecimal(in.getText()));
             case BIG_DECIMAL -> new StoredDecimal(in.getDecimalValue());
         };
+    }
+
+    /** JSON does not tell a decimal from a double. Only a number that is written like a double is taken for one. */
+    private static boolean isDouble(JsonParser in) throws IOException {
+        return in.getParsingContext() instanceof CBORReadContext
+                || Double.toString(in.getDoubleValue()).equals(in.getText());
     }
 
     /** Replaces a value with an empty text. The path has the possible names of a field for each level. */

@@ -107,7 +107,7 @@ final class ContainerReader extends JsonDeserializer<Object> implements Contextu
     }
 
     private Object read(JsonParser in, DeserializationContext context) throws IOException {
-        int tag = CborTags.current(in);
+        int tag = tagAt(in, context);
         boolean tagged = CborTags.isContainer(tag);
         boolean asPairs = tagged && declared.isMapLikeType() && in.isExpectedStartArrayToken();
         ContainerKind kind = tagged ? kindOf(tag) : null;
@@ -129,6 +129,19 @@ final class ContainerReader extends JsonDeserializer<Object> implements Contextu
                     "Keys of the type " + declared.getKeyType().toCanonical() + " cannot be read from text");
         }
         return kind.finish().apply(filled, comparator);
+    }
+
+    /** JSON that is read exactly needs no tag to keep the order of a set, or to list a map as pairs. */
+    private int tagAt(JsonParser in, DeserializationContext context) {
+        int tag = CborTags.current(in);
+        if (tag != CborTags.NONE
+                || !in.isExpectedStartArrayToken()
+                || !MergedEntries.REFUSED.equals(context.getAttribute(MergedEntries.class))) {
+            return tag;
+        }
+        return declared.hasRawClass(Set.class)
+                ? ContainerKind.LINKED_SET.tag()
+                : declared.hasRawClass(Map.class) ? ContainerKind.LINKED_MAP.tag() : tag;
     }
 
     /**

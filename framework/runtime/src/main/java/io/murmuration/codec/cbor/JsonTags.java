@@ -6,6 +6,9 @@ import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.core.util.JsonParserDelegate;
+import io.murmuration.codec.json.CellText;
+import java.io.IOException;
+import java.math.BigDecimal;
 import java.util.Map;
 
 /** Keeps the {@link CborTags} of a value beside its JSON, by the JSON pointers of the tagged parts. */
@@ -36,6 +39,20 @@ public final class JsonTags {
         public Reading(JsonParser json, Map<String, Integer> tags) {
             super(json);
             this.tags = tags;
+        }
+
+        /** Makes a {@code JsonNode} keep a number that a double would round. */
+        @Override
+        public NumberTypeFP getNumberTypeFP() throws IOException {
+            if (!hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
+                return super.getNumberTypeFP();
+            }
+            double nearest = Double.parseDouble(getText());
+            BigDecimal exact = new BigDecimal(getText());
+            boolean fits = nearest == 0
+                    ? exact.signum() == 0
+                    : Double.isFinite(nearest) && !CellText.isRounded(exact, nearest);
+            return fits ? NumberTypeFP.DOUBLE64 : NumberTypeFP.BIG_DECIMAL;
         }
 
         int currentTag() {

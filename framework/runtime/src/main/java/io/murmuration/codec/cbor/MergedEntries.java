@@ -15,6 +15,9 @@ import java.util.function.Consumer;
  * @param sets takes the place of each such set
  */
 public record MergedEntries(Consumer<JsonPointer> sets) {
+    /** For JSON that must be read as exactly as stored data. It refuses such a set too. */
+    public static final MergedEntries REFUSED = new MergedEntries(set -> {});
+
     public ObjectReader watching(ObjectReader reader) {
         return reader.withAttribute(MergedEntries.class, this);
     }
@@ -25,8 +28,10 @@ public record MergedEntries(Consumer<JsonPointer> sets) {
         if (container instanceof Map) {
             throw JsonMappingException.from(
                     context,
-                    "It has the same key in two spellings, such as 1 and 01,"
-                            + " so a value would be lost. Remove one of them.");
+                    "It has the same key in two spellings, such as 1 and 01, or an alias or a migration has made two"
+                            + " keys equal, so a value would be lost. Remove one of them.");
+        } else if (equals(REFUSED)) {
+            throw JsonMappingException.from(context, "It has equal elements, but is a set. Remove the repeated ones.");
         }
         sets.accept(source.pathAsPointer());
     }

@@ -119,6 +119,13 @@ public final class CellText {
         return nearest;
     }
 
+    /** Whether a finite float or double differs from a number within the digits that were written. */
+    public static boolean isRounded(BigDecimal exact, Number nearest) {
+        BigDecimal error = new BigDecimal(nearest.doubleValue()).subtract(exact).abs();
+        return error.compareTo(exact.stripTrailingZeros().ulp()) >= 0
+                && new BigDecimal(nearest.toString()).compareTo(exact) != 0;
+    }
+
     public static boolean truth(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "t", "yes", "1" -> true;

@@ -1,0 +1,116 @@
+package io.murmuration.codec.cbor;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import io.murmuration.codec.json.BadValue;
+import io.murmuration.codec.json.TimeInput;
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.util.Calendar;
+import java.util.Date;
+import java.util.TimeZone;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets Jackson read a single value from the JSON of another program, and refuses the input for which it would guess: an
+ * empty text, a day that does not exist, a number without a unit, or the name of an unknown zone.
+ */
+final class GuessCheck extends DelegatingDeserializer {
+    private static final long serialVersionUID = 1L;
+    private static final Pattern DIGITS = Pattern.compile("-?\\d+");
+    private static final Pattern DAY = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
+    private static final Pattern CLOCK = Pattern.compile("\\d\\d:\\d\\d:\\d\\d");
+
+    /** Jackson takes any 22 letters for Base64. {@code murmuration sql} prints that form only with its padding. */
+    private static final Pattern ID = Pattern.compile(".{36}|.{22}==");
+
+    private final Class<?> type;
+
+    /** Whether the application has chosen another form for this date than ISO 8601. */
+    private final boolean hasOwnFormat;
+
+    GuessCheck(JsonDeserializer<?> standard, Class<?> type, boolean hasOwnFormat) {
+        super(standard);
+        this.type = type;
+        this.hasOwnFormat = hasOwnFormat;
+    }
+
+    @Override
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> standard) {
+        return new GuessCheck(standard, type, hasOwnFormat);
+    }
+
+    @Override
+    public JsonDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property)
+            throws JsonMappingException {
+        JsonDeserializer<?> own = super.createContextual(context, property);
+        JsonFormat.Value format = findFormatOverrides(context, property, type);
+        return format != null
+                        && (format.hasPattern()
+                                || format.hasTimeZone()
+                                || format.getShape().isNumeric())
+                ? new GuessCheck(own.getDelegatee(), type, true)
+                : own;
+    }
+
+    static Object present(@Nullable Object value, JsonParser in) throws JsonMappingException {
+        if (value == null) {
+            throw JsonMappingException.from(in, "It is empty. For a missing value, write null.");
+        }
+        return value;
+    }
+
+    @Override
+    public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
+        String text = in.hasToken(JsonToken.VALUE_STRING) || in.currentToken().isNumeric()
+                ? in.getText().strip()
+                : "";
+        boolean isDate = Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type);
+        if (isDate && !hasOwnFormat && CborTags.current(in) != CborTags.TIMESTAMP) {
+            Instant exact = instantOf(text, in);
+            // Jackson would keep only the milliseconds.
+            if (exact != null && type.getName().equals(TaggedValues.TIMESTAMP)) {
+                return TaggedValues.Timestamps.of(exact);
+            } else if (exact != null && exact.getNano() % 1_000_000 != 0) {
+                throw JsonScalars.refusal(in, text, "is more precise than its type. Round it to milliseconds.");
+            }
+        }
+        Object value = present(super.deserialize(in, context), in);
+        if (value instanceof TimeZone zone && zone.getID().equals("GMT") && !text.equals("GMT")) {
+            throw JsonScalars.refusal(in, text, "is not a known time zone.");
+        } else if (type == UUID.class && !text.isEmpty() && !ID.matcher(text).matches()) {
+            throw JsonScalars.refusal(in, text, "is not a UUID.");
+        }
+        return value;
+    }
+
+    /** Checks the text of a date, and returns null unless it has both a day and a time. */
+    private static @Nullable Instant instantOf(String text, JsonParser in) throws JsonMappingException {
+        if (in.currentToken().isNumeric() || DIGITS.matcher(text).matches()) {
+            throw JsonScalars.refusal(in, text, "is a number without a unit. Write the time in ISO 8601.");
+        }
+        try {
+            if (DAY.matcher(text).matches()) {
+                var unused = LocalDate.parse(text);
+            } else if (CLOCK.matcher(text).matches()) {
+                var unused = LocalTime.parse(text);
+            }
+            return TimeInput.assumingUtc(text).orElse(null);
+        } catch (BadValue invalid) {
+            throw JsonScalars.refusal(in, text, invalid.getMessage());
+        } catch (DateTimeException invalid) {
+            throw JsonScalars.refusal(in, text, "is not a valid time.");
+        }
+    }
+}
