@@ -213,6 +213,23 @@ final class SendIT {
     }
 
     @Test
+    void aNullInsideAFieldIsSentOnlyOnRequest() throws IOException {
+        String line = "{\"contact\":\"a/null\",\"text\":\"x\",\"amount\":1,\"day\":\"1985-03-04\",\"parts\":[1,null]}";
+
+        assertThat(send("Note", "null", line).exits(2).err()).contains("null at /parts/1", "--nullable parts");
+        send("Note", "null", line, "--nullable=parts").exits(0);
+        assertThat(outcomesOf("null")).singleElement().asString().contains("[1, null]");
+    }
+
+    @Test
+    void saysWhyAReplyIsNotListed() throws IOException {
+        send("Note", "long", "contact,text,amount,day,parts\na/long," + "x".repeat(5_000) + ",1,1985-03-04,[]\n")
+                .exits(0);
+
+        assertThat(outcomesOf("long")).singleElement().asString().contains("\"applied\"", "reply is not listed");
+    }
+
+    @Test
     void aDryRunShowsEachOutcomeAndChangesNothing() throws IOException {
         CommandRun dry = send("Call", "dry", "contact,expected\na/dry,0\nb/dry,7\n", "--dry-run")
                 .exits(1);

@@ -1,6 +1,9 @@
 package io.murmuration.bootstrap.admin;
 
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +18,7 @@ import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Command;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads the fields of one line of an operator's file as a command. It throws {@link BadValue}. Thread-safe. */
 final class CommandFields {
@@ -35,13 +40,19 @@ final class CommandFields {
     /** The stored name of a field, by that or its name in the source code, and by the normal forms of both. */
     private final Map<String, String> names = new HashMap<>();
 
-    CommandFields(Class<?> type, ValueJson values) {
+    /** The stored names of the fields that may be or contain null. */
+    private final Set<String> nullable;
+
+    CommandFields(Class<?> type, ValueJson values, List<String> nullable) {
         this.type = type;
         this.values = values;
         this.stored = values.fieldsOf(type);
         Map<String, String> exact = values.namesOf(type);
         exact.forEach((name, field) -> names.put(normal(name), field));
         names.putAll(exact);
+        this.nullable = nullable.stream()
+                .flatMap(name -> Stream.ofNullable(names.getOrDefault(name, names.get(normal(name)))))
+                .collect(Collectors.toSet());
     }
 
     private static String normal(String name) {
@@ -68,8 +79,9 @@ final class CommandFields {
             } else if (json.has(field)) {
                 throw new BadValue("The field " + field + " occurs twice.");
             }
-            json.putRawValue(
-                    field, new RawValue(valueOf(name, Objects.requireNonNull(stored.get(field)), value, separator)));
+            JavaType declared = Objects.requireNonNull(stored.get(field));
+            boolean isNull = value.equals("null") && nullable.contains(field);
+            json.putRawValue(field, new RawValue(isNull ? value : valueOf(name, declared, value, separator)));
         });
         stored.forEach((field, declared) -> {
             if (!json.has(field) && !declared.isReferenceType()) {
@@ -77,9 +89,26 @@ final class CommandFields {
             }
         });
         try {
-            return (Command<?>) values.read(type, ValueJson.bytesOf(json), Map.of());
+            Command<?> command = (Command<?>) values.read(type, ValueJson.bytesOf(json));
+            refuseNulls(command);
+            return command;
         } catch (IOException invalid) {
             throw new BadValue(Printable.of(reasonOf(invalid), REASON_CHARS_MAX));
+        }
+    }
+
+    /** A query returns null for a mistyped name or a missing row. The written form omits the empty Optionals. */
+    private void refuseNulls(Command<?> command) throws IOException {
+        try (JsonParser in = ValueJson.FACTORY.createParser(values.writeByClass(command))) {
+            for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+                JsonPointer place =
+                        token == JsonToken.VALUE_NULL ? in.getParsingContext().pathAsPointer() : null;
+                if (place != null && !nullable.contains(place.getMatchingProperty())) {
+                    throw new BadValue(Printable.of("The command has null at " + place, REASON_CHARS_MAX)
+                            + ". Supply a value, or if the fold expects null there, pass --nullable "
+                            + place.getMatchingProperty() + ".");
+                }
+            }
         }
     }
 

@@ -73,8 +73,11 @@ final class OperatorCommands {
     }
 
     CompletionStage<ObjectNode> answer(RequestBody body) {
-        body.allowing("type", "action", "separator", "lines");
-        CommandFields reader = new CommandFields(typeNamed(body.text("type")), values);
+        body.allowing("type", "action", "separator", "nullable", "lines");
+        CommandFields reader = new CommandFields(
+                typeNamed(body.text("type")),
+                values,
+                body.has("nullable") ? List.of(body.text("nullable").split(",", -1)) : List.of());
         if (!machine.options().entities() && !machine.options().rejectsOnException()) {
             throw ApiException.declined(store.group() + " has a plain state, so one line whose fold throws would stop"
                     + " all its replicas. Nothing is sent until its machine calls rejectingOnException().");
@@ -222,7 +225,7 @@ final class OperatorCommands {
     private ObjectNode outcomeOf(Throwable failure) {
         String message = String.valueOf(failure.getMessage());
         if (failure instanceof OutcomeUnknownException.ReplyLost) {
-            return PreviewQuery.applied(null, values);
+            return outcome("applied", message);
         } else if (failure instanceof NotAppliedException.KeyReused) {
             return outcome("unknown", "An earlier release has received this line as another command. " + message);
         } else if (failure instanceof NotAppliedException.Rejected rejected) {

@@ -30,13 +30,15 @@ final class CommandRoute {
     private final RemoteCommand command;
     private final String path;
     private final String type;
+    private final String nullable;
     private final List<NodeClient> nodes;
     private int current;
 
-    CommandRoute(RemoteCommand command, StoreCommand.Store store, String type) {
+    CommandRoute(RemoteCommand command, StoreCommand.Store store, String type, List<String> nullable) {
         this.command = command;
         this.path = store.path("commands");
         this.type = type;
+        this.nullable = String.join(",", nullable);
         this.nodes = command.connection.open();
         this.current = Math.max(
                 0,
@@ -124,7 +126,7 @@ final class CommandRoute {
 
     private ObjectNode post(ObjectNode body) {
         try {
-            return nodes.get(current).post(path, body.put("type", type), REQUEST_TIMEOUT);
+            return nodes.get(current).post(path, body.put("type", type).put("nullable", nullable), REQUEST_TIMEOUT);
         } catch (CommandException failure) {
             turn();
             throw failure;

@@ -91,6 +91,13 @@ public final class SendCommand extends StoreCommand {
     private List<String> ignored = List.of();
 
     @Option(
+            names = "--nullable",
+            split = ",",
+            paramLabel = "FIELD",
+            description = "Fields of the command that may be null, or have null inside.")
+    private List<String> nullable = List.of();
+
+    @Option(
             names = "--encoding",
             paramLabel = "CHARSET",
             description = "That of a file without a byte order mark. Default: UTF-8.")
@@ -136,7 +143,7 @@ public final class SendCommand extends StoreCommand {
     private int send(InputText in, String runName, Path written, Path shown) throws IOException {
         restartTimeout();
         Store store = store();
-        CommandRoute route = new CommandRoute(this, store, type);
+        CommandRoute route = new CommandRoute(this, store, type, nullable);
         ObjectNode described = route.describe();
         List<String> fields = new ArrayList<>();
         described.path("fields").forEach(field -> fields.add(field.asText()));

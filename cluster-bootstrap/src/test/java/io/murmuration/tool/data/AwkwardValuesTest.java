@@ -136,7 +136,7 @@ final class AwkwardValuesTest extends DataFiles {
     @ValueSource(
             strings = {"2030-01-31T12:00:00.123456Z", "2030-01-31 13:00:00.123456+01", "2030-01-31T12:00:00.123456"})
     void aTimestampWithoutItsTagKeepsItsMicroseconds(String text) throws IOException {
-        assertThat(APPLICATION.json.read(Timestamp.class, ('"' + text + '"').getBytes(UTF_8), Map.of()))
+        assertThat(APPLICATION.json.read(Timestamp.class, ('"' + text + '"').getBytes(UTF_8)))
                 .isEqualTo(Timestamp.from(Instant.parse("2030-01-31T12:00:00.123456Z")));
     }
 

@@ -3,6 +3,7 @@ package io.murmuration.codec;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -156,12 +157,18 @@ public final class ValueJson {
         return read(exact(formOf(text.type())), text.json(), text.tags());
     }
 
-    /** Reads a value of a class as this release has it. */
-    public Object read(Class<?> type, byte[] json, Map<String, Integer> tags) throws IOException {
-        return read(exact(formOf(type)), json, tags);
+    /** Reads a value of a class as this release has it. Its objects may have {@link JsonTags#INLINE}. */
+    public Object read(Class<?> type, byte[] json) throws IOException {
+        ByteArrayBuilder bare = new ByteArrayBuilder();
+        Map<String, Integer> tags;
+        try (JsonParser in = FACTORY.createParser(json);
+                JsonGenerator out = FACTORY.createGenerator(bare)) {
+            tags = JsonTags.separate(in, out);
+        }
+        return read(exact(formOf(type)), bare.toByteArray(), tags);
     }
 
-    /** Like that, but reports the sets that lose elements instead of refusing them. */
+    /** Reads a value with these tags, and reports the sets that lose elements instead of refusing them. */
     public Object read(Class<?> type, byte[] json, Map<String, Integer> tags, MergedEntries merged) throws IOException {
         return read(merged.watching(formOf(type).reader()), json, tags);
     }

@@ -55,9 +55,10 @@ public record PreviewQuery(Encoded command, String caller, long millis) implemen
     public static ObjectNode applied(@Nullable Object reply, ValueJson values) {
         ObjectNode outcome = JsonNodeFactory.instance.objectNode().put("outcome", "applied");
         byte[] json = reply == null ? null : values.writeByClass(reply);
-        return json == null || json.length > REPLY_BYTES_MAX
-                ? outcome
-                : outcome.putRawValue("reply", new RawValue(new String(json, UTF_8)));
+        if (json != null && json.length > REPLY_BYTES_MAX) {
+            return outcome.put("reason", "Its reply is not listed, because it exceeds " + REPLY_BYTES_MAX + " bytes.");
+        }
+        return json == null ? outcome : outcome.putRawValue("reply", new RawValue(new String(json, UTF_8)));
     }
 
     public static ObjectNode rejected(String reason) {

@@ -105,7 +105,7 @@ class CodecJsonTest {
 
     private static Values read(String field) throws IOException {
         return (Values) ValueJson.of(FIRST)
-                .read(Values.class, ("{" + field + "}").replace('\'', '"').getBytes(UTF_8), Map.of());
+                .read(Values.class, ("{" + field + "}").replace('\'', '"').getBytes(UTF_8));
     }
 
     @ParameterizedTest

@@ -54,6 +54,10 @@ public final class CborTree {
         return node instanceof Stored || node.isBoolean() || node.isNull();
     }
 
+    static int tagOf(JsonNode node) {
+        return node instanceof Tagged tagged ? tagged.tag() : CborTags.NONE;
+    }
+
     /** An equal scalar that does not count as stored. */
     static JsonNode asBuilt(JsonNode scalar) {
         if (scalar instanceof TaggedBytes bytes) {
