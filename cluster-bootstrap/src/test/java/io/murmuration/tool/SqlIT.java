@@ -24,9 +24,14 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -90,12 +95,24 @@ final class SqlIT {
 
     record Wake(String key, UUID id) implements Change, Command<Void> {}
 
+    record Book(SortedMap<Long, String> bids, Set<String> queue, Map<Mail, Long> sent, List<Tier> tiers) {}
+
+    record Restock(String key, Book book) implements Change, Command<String> {}
+
+    sealed interface Entry {}
+
+    record Amount(BigDecimal reference) implements Entry {}
+
+    record Voucher(String reference) implements Entry {}
+
     record Drop(String key) implements Change, Command<Void> {}
 
     record Mail(String to) {}
 
     private static final Table<Long> NUMBERS = Table.of("numbers", Long.class);
     private static final Table<Payment> PAYMENTS = Table.of("payments", Payment.class);
+    private static final Table<Book> BOOKS = Table.of("books", Book.class);
+    private static final Table<Entry> ENTRIES = Table.of("entries", Entry.class);
     private static final Table<Part> UNUSED = Table.of("un-used", Part.class);
 
     @TempDir
@@ -127,6 +144,13 @@ final class SqlIT {
                 new Tree(2, List.of(new Tree(1, List.of()))));
     }
 
+    private static Book book() {
+        SortedMap<Long, String> bids = new TreeMap<>(Comparator.reverseOrder());
+        bids.putAll(Map.of(1L, "low", 2L, "high"));
+        return new Book(
+                bids, new LinkedHashSet<>(List.of("z", "b", "m")), Map.of(new Mail("ann"), 1L), List.of(Tier.GOLD));
+    }
+
     static Group<Entities<Thing>> things() {
         return Group.of(
                         "things",
@@ -134,16 +158,22 @@ final class SqlIT {
                                 .table(NUMBERS)
                                 .table(PAYMENTS)
                                 .table(UNUSED)
+                                .table(BOOKS)
+                                .table(ENTRIES)
                                 .emitting(Mail.class)
                                 .onRows(Put.class, (old, rows, put, meta) -> {
                                     IntStream.range(0, 20).forEach(row -> rows.put(NUMBERS, "r" + row, Long.MAX_VALUE));
                                     rows.put(PAYMENTS, "card", new Card(ID));
                                     rows.put(PAYMENTS, "cash", new Cash());
+                                    rows.put(BOOKS, "book", book());
+                                    rows.put(ENTRIES, "amount", new Amount(new BigDecimal("9.50")));
+                                    rows.put(ENTRIES, "voucher", new Voucher("007"));
                                     return Applied.of(put.thing)
                                             .scheduleAt("wake", TIME, new Wake(put.key, ID))
                                             .emit(put.key, new Mail(put.key));
                                 })
                                 .on(Replace.class, (old, replace, meta) -> Applied.of(old, old.equals(replace.thing)))
+                                .on(Restock.class, (old, restock, meta) -> Applied.of(old, restock.book.toString()))
                                 .on(Wake.class, (old, wake, meta) -> Applied.of(old))
                                 .on(
                                         Drop.class,
@@ -235,12 +265,22 @@ final class SqlIT {
                 "'gold' = e.TIER",
                 "tier not in ('BASIC', 'PREMIUM')",
                 "case tier when 'PREMIUM' then true end",
+                "tier not in ['BASIC', 'PREMIUM']",
+                "tier = any(['BASIC', 'PREMIUM'])",
+                "list_contains(['PREMIUM'], tier)",
+                "tier not like 'PREM%'",
+                "tier ilike 'prem%'",
+                "starts_with(tier, 'PREM')",
+                "(_value->>'tier') <> 'PREMIUM'",
+                "(e._value->>'$.tier') in ('PREMIUM')",
                 "_key in (select _key from entities where tier is distinct from 'PREMIUM')")) {
             CommandRun run = CommandRun.of("sql", copy, "from entities e where " + condition);
             assertThat(run.exits(2).err()).contains("is never", "BASIC, GOLD");
         }
         for (String query : List.of(
                 "select _key as key, 'GOLD' as tier from entities where tier <> 'PREMIUM'",
+                "from books where 'PREMIUM' in tiers",
+                "from books where list_has_any(tiers, ['GOLD', 'PREMIUM'])",
                 "from entities e join _timers using (_key) where e._type = 'Item'")) {
             assertThat(CommandRun.of("sql", copy, query).exits(2).err()).contains("is never");
         }
@@ -257,6 +297,11 @@ final class SqlIT {
         assertThat(jsonl("with t(tier) as (select lower(tier) from entities) select count(*) n from t"
                         + " where tier = 'gold'"))
                 .isEqualTo("{\"n\":2}");
+        assertThat(jsonl("select count(*) n from entities where tier in ['GOLD'] and tier like 'G_L%' and tier ilike"
+                        + " 'gold' and contains(tier, 'OL') and (_value->>'tier') = 'GOLD'"
+                        + " and (links->>'tier') is distinct from 'x'"))
+                .isEqualTo("{\"n\":2}");
+        assertThat(jsonl("from books where 'BASIC' in tiers")).isEmpty();
         assertThat(jsonl("from entities where 'x' in (tier, text)")).isEmpty();
         assertThat(jsonl("from _timers where _type = 'Drop'")).isEmpty();
     }
@@ -309,6 +354,24 @@ final class SqlIT {
                 .filteredOn(part -> !part.equals(out.toString()))
                 .isNotEmpty()
                 .noneMatch(part -> part.endsWith("\n"));
+    }
+
+    @Test
+    void collectionsKeepTheirOrderThroughSqlAndSend() throws IOException {
+        Path lines = Files.writeString(
+                root.resolve("books.jsonl"),
+                jsonl("select _key as key, json_merge_patch(_value, '{}') as book from books where _key = 'a'"));
+
+        nodes.run("n1", "send Restock", lines, "--run=books", "--results", root.resolve("books"))
+                .exits(0);
+
+        assertThat(root.resolve("books")).content().contains(book().toString());
+    }
+
+    @Test
+    void aTextStaysAsItIsInAColumnThatItSharesWithNumbers() {
+        assertThat(jsonl("select list(reference order by _row) as both from entries where _key = 'a'"))
+                .isEqualTo("{\"both\":[\"9.50\",\"007\"]}");
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.codec.cbor.JsonTags;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -75,6 +77,9 @@ public record SqlCopy(Path file) {
     }
 
     private static String describe(String table, JsonNode shard, JsonNode key, JsonNode name, JsonNode value) {
+        if (value instanceof ObjectNode fields) {
+            fields.remove(JsonTags.INLINE); // An export has them beside the value.
+        }
         return String.join(" ", table, shard.asText(), key.asText(""), name.asText(""), value.toString());
     }
 

@@ -132,7 +132,7 @@ final class BackupTables implements Closeable {
                 ? stored
                 : application.schema(application.machine.options().version());
         StoredTypes types = application != null
-                ? new StoredTypes(application.codec.typeShapes(), application.codec.migrationVersions())
+                ? new StoredTypes(application.codec.typeShapes(), null)
                 : stored == null
                         ? new StoredTypes(Map.of(), Map.of())
                         : new StoredTypes(stored.shapes(), stored.migrations());

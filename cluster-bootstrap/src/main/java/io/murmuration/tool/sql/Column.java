@@ -29,13 +29,13 @@ final class Column {
     private final String path;
     private final Set<String> notes;
     private final StoredType type;
-    private final @Nullable Scalar scalar;
     private final @Nullable Column element;
     private final Map<String, Column> fields = new LinkedHashMap<>();
 
     /** Those of an enum: the declared ones, and any former names that the data has. */
     private @Nullable Set<String> constants;
 
+    private @Nullable Scalar scalar;
     private boolean fits = true;
     private boolean cut;
     private int scale;
@@ -144,20 +144,34 @@ final class Column {
     }
 
     /** Members of a sealed type share a column if their fields have one name, whatever their types. */
-    void alsoHolds(@Nullable StoredType other) {
-        if (!type.equals(other)) {
-            constants = null;
-            Stream.concat(fields.values().stream(), Stream.ofNullable(element)).forEach(part -> part.alsoHolds(null));
+    void alsoHolds(StoredType other, StoredTypes types) {
+        if (type.equals(other)) {
+            return;
         }
+        constants = null;
+        if (scalar != null
+                && scalar != Scalar.VARCHAR
+                && other.form() == Form.SCALAR
+                && Scalar.named(other.name()) == Scalar.VARCHAR) {
+            // A text such as 007 would fit, and change.
+            scalar = Scalar.VARCHAR;
+            misfit("text");
+        }
+        if (element != null) {
+            element.alsoHolds(other.element(), types);
+        }
+        Map<String, StoredType> parts = other.form() == Form.RECORD ? types.partsOf(other.name()) : Map.of();
+        fields.forEach((name, field) -> field.alsoHolds(parts.getOrDefault(name, other.element()), types));
     }
 
     /** Passes on the constants of this column and of its fields, by their names. */
     void describe(String name, BiConsumer<String, @Nullable Set<String>> into) {
-        into.accept(name, constants);
-        fields.forEach((field, column) -> column.describe(field, into));
         if (element != null) {
             element.describe(name, into);
+            return;
         }
+        into.accept(name, constants);
+        fields.forEach((field, column) -> column.describe(field, into));
     }
 
     String sqlType() {

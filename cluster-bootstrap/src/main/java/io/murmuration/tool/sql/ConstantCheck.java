@@ -10,6 +10,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +29,24 @@ final class ConstantCheck {
             "COMPARE_NOT_DISTINCT_FROM",
             "COMPARE_IN",
             "COMPARE_NOT_IN");
+
+    /** The functions that test whether their arguments have an element in common. */
+    private static final Pattern MEMBERSHIP = Pattern.compile("(list|array)_(contains|has|has_any|has_all)|&&|@>|<@");
+
+    private static final Pattern OWN_FIELD = Pattern.compile("(?:\\$\\.|/)?(\\w+)");
+
+    /** The functions that test a text, with the names that their second argument matches. */
+    private static final Map<String, BiPredicate<String, String>> MATCHES = Map.of(
+            "~~", ConstantCheck::isLike,
+            "!~~", ConstantCheck::isLike,
+            "~~*", (name, pattern) -> isLike(lower(name), lower(pattern)),
+            "!~~*", (name, pattern) -> isLike(lower(name), lower(pattern)),
+            "contains", String::contains,
+            "starts_with", String::startsWith,
+            "prefix", String::startsWith,
+            "^@", String::startsWith,
+            "ends_with", String::endsWith,
+            "suffix", String::endsWith);
 
     /**
      * A column or a field of a struct.
@@ -73,13 +95,66 @@ final class ConstantCheck {
         return name.toLowerCase(Locale.ROOT);
     }
 
-    private void visit(JsonNode node, Set<String> outer) {
+    private static boolean isLike(String name, String pattern) {
+        return name.matches(pattern.codePoints()
+                .mapToObj(each -> each == '%' ? ".*" : each == '_' ? "." : Pattern.quote(Character.toString(each)))
+                .collect(Collectors.joining()));
+    }
+
+    private static String functionOf(JsonNode node) {
+        return lower(node.path("function_name").asText());
+    }
+
+    /** Adds a value, or the elements of a list in brackets. */
+    private static void flatten(JsonNode value, List<JsonNode> into) {
+        if (functionOf(value).matches("list_value|unnest")
+                || value.path("type").asText().equals("ARRAY_CONSTRUCTOR")) {
+            value.path("children").forEach(element -> flatten(element, into));
+        } else {
+            into.add(value);
+        }
+    }
+
+    /** The names of a column, where a field of {@code _value} counts as its column. Empty for any other value. */
+    private static List<String> pathOf(JsonNode operand) {
+        List<String> path = new ArrayList<>();
+        operand.path("column_names").forEach(name -> path.add(name.asText()));
+        if (functionOf(operand).matches("->>|json_extract_string")) {
+            path.addAll(pathOf(operand.at("/children/0")));
+            Matcher field =
+                    OWN_FIELD.matcher(operand.at("/children/1/value/value").asText());
+            if (path.isEmpty() || !path.remove(path.size() - 1).equalsIgnoreCase("_value") || !field.matches()) {
+                return List.of();
+            }
+            path.add(field.group(1));
+        }
+        return path;
+    }
+
+    private void checkOperands(JsonNode node, Set<String> aliases) {
+        String function = functionOf(node);
+        List<JsonNode> operands = new ArrayList<>();
+        node.path("children").forEach(child -> flatten(child, operands));
         if (COMPARISONS.contains(node.path("type").asText())) {
             // A comparison has two sides, and IN has children, of which the first is compared with the others.
-            List<JsonNode> operands = new ArrayList<>(List.of(node.path("left"), node.path("right")));
-            node.path("children").forEach(operands::add);
-            operands.stream().limit(3).forEach(operand -> compare(operand.path("column_names"), operands, outer));
+            operands.addAll(0, List.of(node.path("left"), node.path("right")));
+            operands.stream().limit(3).forEach(operand -> compare(operand, operands, String::equals, aliases));
+        } else if (MEMBERSHIP.matcher(function).matches()
+                || (function.equals("contains")
+                        && functionOf(node.at("/children/0")).equals("list_value"))) {
+            // The second is what the parser makes of IN with brackets.
+            node.path("children").forEach(child -> compare(child, operands, String::equals, aliases));
+        } else if (MATCHES.containsKey(function)) {
+            compare(node.at("/children/0"), operands, MATCHES.get(function), aliases);
+        } else if (node.path("subquery_type").asText().equals("ANY")
+                && COMPARISONS.contains(node.path("comparison_type").asText())) {
+            flatten(node.at("/subquery/node/select_list/0"), operands);
+            compare(node.path("child"), operands, String::equals, aliases);
         }
+    }
+
+    private void visit(JsonNode node, Set<String> outer) {
+        checkOperands(node, outer);
         // In these clauses, a column hides the alias of a result.
         Set<String> inputs = withAliases(outer, node.path("cte_map"), node.path("from_table"));
         Set<String> results = withAliases(inputs, node.path("select_list"));
@@ -88,9 +163,14 @@ final class ConstantCheck {
     }
 
     /** The query is not bound yet, so a name without a table may stand for any field that has it. */
-    private void compare(JsonNode path, List<JsonNode> operands, Set<String> aliases) {
-        String name = path.path(path.size() - 1).asText();
-        String first = path.size() > 1 ? lower(path.path(0).asText()) : null;
+    private void compare(
+            JsonNode column, List<JsonNode> operands, BiPredicate<String, String> matches, Set<String> aliases) {
+        List<String> path = pathOf(column);
+        if (path.isEmpty()) {
+            return;
+        }
+        String name = path.get(path.size() - 1);
+        String first = path.size() > 1 ? lower(path.get(0)) : null;
         Set<String> named = tables.get(first);
         if (aliases.contains(lower(name)) || (named == null && first != null && aliases.contains(first))) {
             return;
@@ -106,10 +186,12 @@ final class ConstantCheck {
         }
         for (JsonNode operand : operands) {
             JsonNode text = operand.path("value").path("value");
-            if (text.isTextual() && !known.isEmpty() && !known.contains(text.asText())) {
+            if (text.isTextual()
+                    && !known.isEmpty()
+                    && known.stream().noneMatch(each -> matches.test(each, text.asText()))) {
                 throw CommandException.unusable(name + " is never " + Database.text(text.asText()) + ". Its values are "
                         + String.join(", ", known) + ". A renamed constant or class keeps its first name here."
-                        + " To compare it as any text, write " + name + "::varchar.");
+                        + " To compare it as any text, cast it, as in " + name + "::varchar.");
             }
         }
     }

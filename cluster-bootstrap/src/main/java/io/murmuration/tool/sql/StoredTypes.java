@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the shapes and migrations of a {@link StoredSchema}. Not thread-safe. */
 public final class StoredTypes {
@@ -24,14 +25,14 @@ public final class StoredTypes {
     private static final Pattern WORD = Pattern.compile("[^\\s:<>,\\[\\]]+");
 
     private final Map<String, String> shapes;
-    private final Map<String, Integer> migrations;
+    private final @Nullable Map<String, Integer> migrations;
     private final Map<String, List<String>> bySimpleName = new HashMap<>();
     private final Map<String, Map<String, StoredType>> parts = new HashMap<>();
     private final Map<String, Boolean> current = new HashMap<>();
     private final Map<String, StoredType> byManifest = new HashMap<>();
 
-    /** Both are by the stored names of classes. */
-    public StoredTypes(Map<String, String> shapes, Map<String, Integer> migrations) {
+    /** Both are by the stored names of classes. Without migrations, the values are known to have the current form. */
+    public StoredTypes(Map<String, String> shapes, @Nullable Map<String, Integer> migrations) {
         this.shapes = shapes;
         this.migrations = migrations;
         shapes.keySet()
@@ -132,11 +133,15 @@ public final class StoredTypes {
 
     /** Whether a value with this manifest has the described form, so that no migration would change it. */
     public boolean isCurrent(String manifest) {
+        Map<String, Integer> versions = migrations;
+        if (versions == null) {
+            return true;
+        }
         return current.computeIfAbsent(manifest, any -> {
             Manifest parsed = Manifest.parse(manifest);
             Set<String> reachable = new HashSet<>(parsed.versions().keySet());
             addReachable(parsed.type().replaceFirst("<.*", ""), reachable, new HashSet<>());
-            return reachable.stream().allMatch(name -> parsed.versionOf(name) == migrations.getOrDefault(name, 1));
+            return reachable.stream().allMatch(name -> parsed.versionOf(name) == versions.getOrDefault(name, 1));
         });
     }
 
@@ -144,12 +149,11 @@ public final class StoredTypes {
         if (visited.add(name)) {
             into.add(name);
             String shape = shapes.getOrDefault(name, "enum");
-            WORD.matcher(shape.startsWith("enum") ? "" : shape).results().forEach(word -> {
-                List<String> candidates = bySimpleName.getOrDefault(word.group(), List.of());
-                StoredType nearest = candidates.isEmpty() ? StoredType.UNKNOWN : nearest(candidates, name);
-                (candidates.contains(nearest.name()) ? List.of(nearest.name()) : candidates)
-                        .forEach(each -> addReachable(each, into, visited));
-            });
+            // A shape has only simple names, and a wrong guess would show an old form as the current one.
+            WORD.matcher(shape.startsWith("enum") ? "" : shape)
+                    .results()
+                    .flatMap(word -> bySimpleName.getOrDefault(word.group(), List.of()).stream())
+                    .forEach(each -> addReachable(each, into, visited));
         }
     }
 }

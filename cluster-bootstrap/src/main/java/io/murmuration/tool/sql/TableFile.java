@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.codec.cbor.JsonTags;
 import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.tool.sql.StoredType.Form;
@@ -107,7 +109,7 @@ public final class TableFile implements Closeable {
     private Column columnOf(String field, StoredType type, StoredTypes types) {
         Column column =
                 columns.computeIfAbsent(field, any -> new Column(name + "." + field, type, types, List.of(), notes));
-        column.alsoHolds(type);
+        column.alsoHolds(type, types);
         return column;
     }
 
@@ -126,6 +128,7 @@ public final class TableFile implements Closeable {
         valueBytesMax = Math.max(valueBytesMax, bytes);
         StoredJson json = new StoredJson(types, notes::add);
         StoredType type = types.of(stored.manifest());
+        Map<String, Integer> tags = hasValues ? JsonTags.neededBy(stored.tree()) : Map.of();
         JsonNode value = json.readable(stored.tree(), type);
         out.writeStartObject();
         for (Map.Entry<String, ?> cell : cells.entrySet()) {
@@ -137,7 +140,7 @@ public final class TableFile implements Closeable {
         }
         if (hasValues) {
             out.writeFieldName("_value");
-            JSON.writeTree(out, value);
+            JSON.writeTree(out, tags.isEmpty() ? value : withTags(value, type, tags));
         }
         if (type.form() == Form.SEALED
                 && value.isArray()
@@ -158,6 +161,18 @@ public final class TableFile implements Closeable {
             writeFields(value, type, types);
         }
         out.writeEndObject();
+    }
+
+    /** Without them, a value that {@code send} passes back would lose its comparators. */
+    private JsonNode withTags(JsonNode value, StoredType type, Map<String, Integer> tags) {
+        if (type.form() != Form.RECORD || !(value instanceof ObjectNode fields)) {
+            notes.add("The table " + name + " has values whose _value does not show how their collections are sorted."
+                    + " Do not pass them to send unless the command's constructor restores that.");
+            return value;
+        }
+        ObjectNode tagged = JSON.createObjectNode().setAll(fields);
+        tags.forEach(tagged.putObject(JsonTags.INLINE)::put);
+        return tagged;
     }
 
     private static String shortName(String manifest) {
@@ -209,8 +224,10 @@ public final class TableFile implements Closeable {
         List<ConstantCheck.Field> all = new ArrayList<>();
         all.add(new ConstantCheck.Field(name, "_type", hasFields && !declaredTypes.contains("") ? types : null));
         fixed.keySet().forEach(field -> all.add(new ConstantCheck.Field(name, field, null)));
-        columns.forEach((field, column) ->
-                column.describe(field, (part, constants) -> all.add(new ConstantCheck.Field(name, part, constants))));
+        // Without columns, the constants that the data has were not collected.
+        columns.forEach((field, column) -> column.describe(
+                field,
+                (part, constants) -> all.add(new ConstantCheck.Field(name, part, hasFields ? constants : null))));
         return all;
     }
 
