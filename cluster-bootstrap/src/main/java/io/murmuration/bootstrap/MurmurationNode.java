@@ -17,6 +17,7 @@ import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.sharding.Sharding;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -74,10 +75,14 @@ public final class MurmurationNode implements AutoCloseable {
      * Serves as a node's main method: loads the configuration, starts the node and passes it to the application. If the
      * node cannot start, prints the reason to standard error and exits the JVM with code 1.
      *
-     * @param options the command-line options, see {@link NodeConfig#load}
+     * @param options the command-line options, see {@link NodeConfig#load}; {@code --help} lists them and exits
      * @param application starts groups and servers on the node; if it throws, the JVM also exits with code 1
      */
     public static void run(String[] options, Consumer<MurmurationNode> application) {
+        if (List.of(options).contains("--help")) {
+            System.out.print(NodeConfig.usage());
+            Runtime.getRuntime().exit(0);
+        }
         try {
             application.accept(start(NodeConfig.load(options)));
         } catch (NodeStartException refused) {

@@ -323,6 +323,12 @@ public final class NodeConfig {
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
+    static String usage() {
+        StringBuilder text = new StringBuilder("Each of these options takes a value, and overrides a setting:\n");
+        KEYS.forEach((option, key) -> text.append(String.format(Locale.ROOT, "  %-20s %s\n", option, key)));
+        return text + "-Dkey=value overrides any other. Add --bootstrap to the first start of the first member only.\n";
+    }
+
     private static Config fromOptions(String... options) {
         Config config = ConfigFactory.empty();
         for (int i = 0; i < options.length; i++) {

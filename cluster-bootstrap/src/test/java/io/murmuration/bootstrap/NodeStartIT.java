@@ -60,6 +60,16 @@ final class NodeStartIT {
         });
     }
 
+    @Test
+    void helpListsTheOptionsWithTheirSettings() throws Exception {
+        cluster.run(() -> {
+            JvmNode node = cluster.node("n1", NodeMain.class, "--help").begin();
+
+            assertThat(node.awaitExit(LONG)).isZero();
+            assertThat(node.output()).containsPattern("--data-dir +murmuration.data-dir").contains("--bootstrap");
+        });
+    }
+
     private static void refusesInThisJvm(Path folder, String... words) {
         String[] options = options("n9", folder, FreePorts.take(1).get(0));
         assertThatThrownBy(() -> MurmurationNode.start(NodeConfig.load(options)).close())
