@@ -195,7 +195,7 @@ final class AtomicCommandsTest {
 
         assertThatThrownBy(() -> shows((booking, rows, any, meta) ->
                         Applied.of(rows.call(new Take("gala/A")).accepted() ? booking : new Booking(any.choices()))))
-                .hasMessageContainingAll("BookAny", "set aside", "Rows.tryCall");
+                .hasMessageContainingAll("BookAny", "Rows.tryCall");
     }
 
     record Resize(String key, int chars, List<String> others) implements Command<Void> {}

@@ -20,7 +20,6 @@ import io.murmuration.machine.Entities;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.HeldWork;
-import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
@@ -193,40 +192,6 @@ final class DataMoveTest extends DataFiles {
         }
         for (String purse : PURSES) {
             assertThat(entities(after, purse).findOrInitial(purse)).isEqualTo(new Purses.Purse(-4, 0));
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void answersThatAreSetAsideFollowTheirSenders(boolean asJson) throws IOException {
-        Random random = new Random(1);
-        FoldedService before = new FoldedService(APPLICATION, layout(0), random);
-        for (String purse : PURSES) {
-            before.ask(0, null, new Purses.Pay(purse, "shop", 5, ""));
-        }
-        var effects = before.shards.get(0).managed().effects;
-        while (effects.count() > 0) {
-            String queue = effects.keysAfter("").get(0);
-            ManagedState.Effect first = effects.first(queue);
-            var completed = new Payload.EffectCompleted(queue, first.id(), first.value());
-            before.fold(
-                    0,
-                    before.codec.decode(first.value()) instanceof Response<?, ?>
-                            ? new Payload.Held(completed, new ManagedState.SetAside("a bug"))
-                            : completed);
-        }
-        FoldedService after = new FoldedService(APPLICATION, layout(3), random)
-                .restore(move(APPLICATION, before.backUp(next()), layout(3), asJson));
-
-        for (String purse : PURSES) {
-            assertThat(entities(after, purse).findOrInitial(purse)).isEqualTo(new Purses.Purse(-5, 0));
-        }
-        for (int shard = 0; shard < 3; shard++) {
-            after.shards.get(shard).managed().timers.retryAll();
-            after.tick(shard);
-        }
-        for (String purse : PURSES) {
-            assertThat(entities(after, purse).findOrInitial(purse)).isEqualTo(new Purses.Purse(-5, 1));
         }
     }
 

@@ -77,7 +77,7 @@ final class PartitionFilterTest implements Item.Sink {
     void pendingWorkThatCanCreateAnEntityIsPassedOrNamed() throws IOException {
         List<Item> own = List.of(
                 timer("//result/k/1", "acme/a"),
-                timer("//result/received/2", "acme/b"),
+                timer("//result/k/2", "acme/b"),
                 timer("//discarded/3", "answer"),
                 effectOfGlobex("answer"));
         List<Item> others = List.of(

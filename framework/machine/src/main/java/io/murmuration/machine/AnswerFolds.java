@@ -2,7 +2,6 @@ package io.murmuration.machine;
 
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.FoldRules;
-import io.murmuration.machine.internal.HandledRejections;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Kind;
@@ -82,9 +81,6 @@ final class AnswerFolds {
         Cells.Cell pending = cells.cell(response.pendingKey());
         if (!pending.exists()) {
             return Applied.of(entities);
-        }
-        if (cells.rules().refusal() != null) {
-            return HandledRejections.keep(entities, response, meta);
         }
         Kind kind = Kinds.of(state.schema()).named(response.kind());
         var fold = (Answer.Fold<E, Object, Object>) kind.answerFold(response.commandType());

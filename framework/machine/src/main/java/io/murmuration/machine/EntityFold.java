@@ -30,9 +30,6 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
     @Override
     public Applied<Entities<E>, R> apply(Entities<E> entities, C command, Meta meta) {
         EntityState<E> state = (EntityState<E>) entities;
-        if (FoldRules.of(state.table()).refusal() != null) {
-            return HandledRejections.keep(entities, (Command<?>) Objects.requireNonNull(command), meta);
-        }
         String key = state.schema().keyOf(Objects.requireNonNull(command));
         if (key == null) {
             return FoldWarnings.refused(state, command, InvalidKeys.OF_ENTITY);
@@ -131,12 +128,21 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
             before = given;
             folded = result;
             aborted = !called && rows.calledCommands() == null ? null : rejectionOfAll(rows, result, command, key);
-            if (!called && hasHandledRejection() && FoldRules.of(state.table()).unattended()) {
-                throw HandledRejections.refusal(
-                        FoldWarnings.nameOf(command),
-                        key,
-                        Objects.requireNonNull(aborted).reason());
+            if (!called && aborted != null && FoldRules.of(state.table()).unattended()) {
+                String reason = aborted.reason();
+                if (hasHandledRejection()) {
+                    throw HandledRejections.refusal(FoldWarnings.nameOf(command), key, reason);
+                } else if (result.reason() != null && returnsChanges(given)) {
+                    throw HandledRejections.refusalOfOwn(FoldWarnings.nameOf(command), key, reason);
+                }
             }
+        }
+
+        /** Whether the fold has returned anything that a rejection without calls would keep. */
+        private boolean returnsChanges(E given) {
+            return !result().actions().isEmpty()
+                    || (rows.onRejection() == OnRejection.KEEP && (rows.hasPut() || rows.hasChanges()))
+                    || !state.table().isUnchanged(given, result().state());
         }
 
         /** Whether the fold has accepted its command, although it or a called fold has read a rejection. */

@@ -19,7 +19,6 @@ import io.murmuration.machine.internal.CellLayout;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.Kinds;
-import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.EntityState;
 import java.time.Instant;
@@ -166,9 +165,7 @@ public final class EntityDocuments {
             boolean own = false;
             try {
                 Object command = codec.decode(timer.command());
-                Kind kind = command instanceof Response<?, ?> answer
-                        ? kinds.named(answer.kind())
-                        : kinds.ofCommand(command);
+                Kind kind = kinds.ofCommand(command);
                 own = kind != null
                         && kind.name().equals(query.kind())
                         && query.key().equals(kinds.apply(command));

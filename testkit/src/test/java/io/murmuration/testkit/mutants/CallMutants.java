@@ -24,7 +24,10 @@ final class CallMutants {
                         .caughtByUnitTest(CALLS + "aRejectedTriedCallUndoesOnlyItself"),
                 Mutant.of("handled rejection is final", SOURCE, "a payment is in no account")
                         .patch("machine/Answer.java", "UnreadAnswers.remove(this);", "")
-                        .caughtByUnitTest(KEPT + "aSecondCopyFromAnotherShardIsADuplicate"),
+                        .caughtByUnitTest(KEPT + "aCalledFoldThatGoesOnKeepsTheWorkUnlessItsCallWasTried"),
+                Mutant.of("own rejection after a call is final", SOURCE, "a subscription ends")
+                        .patch("machine/EntityFold.java", "&& returnsChanges(given)", "&& false")
+                        .caughtByUnitTest(KEPT + "workIsKeptIfItsFoldRejectsAfterACallAndReturnsSomething"),
                 Mutant.of("called fold handles a rejection unnoticed", SOURCE, "a subscription ends")
                         .patch("machine/EntityFold.java", "caller.handledByCalled();", "")
                         .caughtByUnitTest(KEPT + "aCalledFoldThatGoesOnKeepsTheWorkUnlessItsCallWasTried"),

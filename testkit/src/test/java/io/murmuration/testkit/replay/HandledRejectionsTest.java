@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Work without a caller is kept if its fold reads the rejection of a call and goes on. */
+/** Work without a caller is kept if a rejection after a call would discard what its fold returns. */
 final class HandledRejectionsTest {
     private static final String HANDLES = "add 1, call b/c > reject";
     private static final Application GROUP = new Application(Set.of(Trait.TABLES, Trait.CALLS));
@@ -41,34 +41,37 @@ final class HandledRejectionsTest {
     private static void deployFixAndRetry(LeaderScript leader) {
         leader.application.removed = "reject";
         leader.intervene(Kind.RETRY_TIMERS, "");
+        leader.endBackoffs();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void keptWorkHoldsUpNothingAndIsAppliedOnce(boolean sharded) {
+    void keptWorkIsAppliedOnceAndSentCommandsKeepTheirOrder(boolean sharded) {
         LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
         runWithoutCaller(leader, HANDLES);
-        leader.run("a", "send b > add 100");
-        leader.run("b", "emit q > add 100", "request a > answer > add 100");
-        assertThat(leader.valueOf("b")).isEqualTo(300);
-
+        leader.run("a", "send b > add 10");
+        leader.run("b", "emit q > add 100", "request a > answer > add 1000");
         leader.intervene(Kind.RETRY_TIMERS, "");
         leader.elect();
+
+        assertThat(leader.valueOf("b")).as("only a later result overtakes").isEqualTo(100);
         assertThat(timers(leader))
-                .hasSize(4)
+                .hasSize(2)
                 .allMatch(timer -> timer.hold() instanceof ManagedState.SetAside aside
                         && aside.why().contains("Rows.tryCall"));
-        assertThat(leader.replica.pending().effects()).isEmpty();
+        assertThat(leader.replica.pending().effects()).hasSize(4);
 
         deployFixAndRetry(leader);
-        assertThat(leader.valueOf("b")).isEqualTo(304);
+        assertThat(leader.valueOf("b")).isEqualTo(1_114);
         assertThat(timers(leader)).isEmpty();
+        assertThat(leader.replica.pending().effects()).isEmpty();
     }
 
     @Test
     void aSecondCopyFromAnotherShardIsADuplicate() {
         LeaderScript leader = leader(true, FeatureLevel.LATEST);
         leader.run("a", "send b > " + HANDLES);
+        deployFixAndRetry(leader);
         Payload.Proposed received = leader.log.entries.stream()
                 .map(Entry::payload)
                 .map(Payload::unevaluated)
@@ -78,11 +81,31 @@ final class HandledRejectionsTest {
                 .findFirst()
                 .orElseThrow();
         leader.submit(leader.proposed(received.command()));
-        deployFixAndRetry(leader);
-        leader.submit(leader.proposed(received.command()));
 
         assertThat(leader.valueOf("b")).isEqualTo(1);
         assertThat(timers(leader)).isEmpty();
+    }
+
+    @Test
+    void workIsKeptIfItsFoldRejectsAfterACallAndReturnsSomething() {
+        assertKept("try b/c, add 1, reject > reject");
+        assertKept("try b/c, send a, reject > reject");
+        assertKept("call b/c, timer again 5000, reject > add 1");
+        assertKept("keep, put row, try b/c, reject > reject");
+    }
+
+    private static void assertKept(String program) {
+        for (boolean sharded : List.of(false, true)) {
+            LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
+            runWithoutCaller(leader, program);
+
+            assertThat(timers(leader))
+                    .as(program)
+                    .hasSize(2)
+                    .allMatch(timer -> timer.hold() instanceof ManagedState.SetAside aside
+                            && aside.why().contains("rejected its command after a call"));
+            assertThat(leader.replica.pending().effects()).hasSize(2);
+        }
     }
 
     @Test
@@ -101,7 +124,8 @@ final class HandledRejectionsTest {
     void otherRejectionsAreFinal(boolean sharded) {
         LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
         runWithoutCaller(leader, "add 1, call-unread b/c > reject");
-        runWithoutCaller(leader, "add 1, call b/c, reject > reject");
+        runWithoutCaller(leader, "call b/c, reject > reject");
+        runWithoutCaller(leader, "put row, call b/c, reject > add 1");
         leader.run("a", "request b > " + HANDLES);
         leader.run("b", HANDLES);
         assertThat(leader.valueOf("b")).isZero();
@@ -129,7 +153,7 @@ final class HandledRejectionsTest {
         LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
         leader.run("b", "request a > answer > " + HANDLES);
         leader.application.removed = "answer > ";
-        leader.intervene(Kind.DISCARD_TIMER, leader.firstTimer());
+        leader.intervene(Kind.DISCARD_EFFECT, leader.effectId(0));
 
         assertThat(leader.noteOf("b")).startsWith("UNKNOWN");
         assertThat(timers(leader)).isEmpty();
@@ -139,16 +163,15 @@ final class HandledRejectionsTest {
     @ValueSource(booleans = {false, true})
     void pastTheBoundWorkWaitsInTheBacklog(boolean sharded) {
         LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
-        IntStream.range(0, 20).forEach(each -> leader.run("a", "send b > " + HANDLES));
+        IntStream.range(0, 20).forEach(each -> leader.run("b", "emit q > " + HANDLES));
         leader.fillHeap(0); // lowers the bound below what is kept
-        leader.run("a", "send b > " + HANDLES); // takes the partition's part of the reserve
-        leader.run("a", "send b > " + HANDLES);
+        leader.run("b", "emit q > " + HANDLES); // takes the partition's part of the reserve
+        leader.run("b", "emit q > " + HANDLES);
         leader.run("b", "timer t 0 > " + HANDLES);
         assertThat(timers(leader)).hasSize(22);
         assertThat(leader.replica.pending().effects()).hasSize(1);
 
         deployFixAndRetry(leader);
-        leader.endBackoffs();
         assertThat(leader.valueOf("b")).isEqualTo(23);
     }
 }

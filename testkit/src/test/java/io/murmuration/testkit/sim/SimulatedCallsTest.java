@@ -7,6 +7,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.EntityBuilder;
 import io.murmuration.machine.KeyRange;
+import io.murmuration.machine.Meta;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Rows;
 import io.murmuration.machine.StateMachine;
@@ -113,7 +114,10 @@ final class SimulatedCallsTest {
         }
     }
 
-    /** Each transfer has a timer, a sent command and an answer whose folds go on after a rejected call. */
+    /**
+     * Each transfer has a timer, a sent command and an answer whose folds go on after a rejected call. They are
+     * corrected after a while, because the last two hold up their effect keys until then.
+     */
     private static StateMachine<Entities<Integer>> handlingRejections() {
         return Entities.startingFrom(0, Change.class, Change::account)
                 .partitionedAt('/')
@@ -126,13 +130,17 @@ final class SimulatedCallsTest {
                                 .emit("sent", new Remind("u" + transfer.to()))
                                 .request("asked", new Credit(transfer.to())))
                 .on(Credit.class, (count, credit, meta) -> Applied.rejected(count, "The account is closed."))
-                .onRows(Remind.class, (count, rows, remind, meta) -> goingOn(count, rows, remind.account()))
-                .onAnswer(Credit.class, (count, rows, credit, answer, meta) -> goingOn(count, rows, credit.account()))
+                .onRows(Remind.class, (count, rows, remind, meta) -> goingOn(count, rows, remind.account(), meta))
+                .onAnswer(
+                        Credit.class,
+                        (count, rows, credit, answer, meta) -> goingOn(count, rows, credit.account(), meta))
                 .build();
     }
 
-    private static Applied<Integer, Void> goingOn(int count, Rows rows, String account) {
-        return Applied.of(rows.call(new Credit(account + "/closed")).accepted() ? count : count + 1);
+    private static Applied<Integer, Void> goingOn(int count, Rows rows, String account, Meta meta) {
+        Credit credit = new Credit(account + "/closed");
+        boolean corrected = meta.elapsed().compareTo(Duration.ofMillis(1_500)) > 0;
+        return Applied.of((corrected ? rows.tryCall(credit) : rows.call(credit)).accepted() ? count : count + 1);
     }
 
     @Test

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param keepsWork whether the rules of feature level 7 apply
  * @param mismatched the indices in which this replica has found a difference, which only queries and dry runs heed
  * @param catalogs null unless the state belongs to a replica, which replaces its rules after each {@link SchemaChange}
- * @param refusal why the command must not be folded, or null. A request is then refused, and any other command is
- *     {@linkplain HandledRejections#keep kept}
+ * @param refusal the reason with which a request must be refused instead of folded, or null
  * @param unattended whether nobody would learn of a rejection, so that a {@linkplain HandledRejections handled} one
  *     must fail the fold. Only a dry run has this rule
  */

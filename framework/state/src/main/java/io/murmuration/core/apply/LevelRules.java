@@ -126,7 +126,7 @@ public record LevelRules(int level, boolean standalone) {
         return level >= FeatureLevel.BOUNDED_REPLIES;
     }
 
-    /** Whether work without a caller is set aside if its fold goes on after reading the rejection of a call. */
+    /** Whether work without a caller is kept if a rejection after a call would discard what its fold returns. */
     boolean keepsHandledWork() {
         return level >= FeatureLevel.BOUNDED_REPLIES;
     }

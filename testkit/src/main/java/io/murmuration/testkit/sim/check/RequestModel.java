@@ -23,7 +23,6 @@ final class RequestModel {
     /** The command that a timer applies. One that holds a discarded request answers it instead. */
     static Object foldedFor(ManagedModel.Timer timer) {
         return timer.command() instanceof RequestOrAnswer<?> carrier
-                        && !timer.key().startsWith("//result/")
                 ? carrier.answered(Response.Status.DISCARDED, null)
                 : timer.command();
     }

@@ -233,7 +233,8 @@ final class Admission {
                     .awaiting(noRoom.awaited());
         }
         if (thrown != null && HandledRejections.isCauseOf(thrown)) {
-            String full = next.timer() != null || shares.maySetAside(next, growth)
+            String full = Origin.of(next, sent, blueprint.codec()) != Origin.EFFECT_RESULT
+                            || shares.maySetAside(next, growth)
                     ? ""
                     : "Too much work is set aside to add this, so retry or discard that. ";
             return new Refusal(
@@ -286,21 +287,14 @@ final class Admission {
         return refusal.cause().isOfSize() && Origin.of(next, sent, blueprint.codec()) == Origin.REQUEST;
     }
 
-    /** Whether the entry is a command from another shard that should become a timer, so that it can be set aside. */
-    boolean keepsAsTimer(PreparedEntry next, Refusal refusal) {
-        return refusal.cause() == FailureCause.REJECTION_HANDLED && isProposed(next) && keeps(next);
-    }
-
-    /** A timer is stored already, so setting it aside adds no item. */
-    private boolean keeps(PreparedEntry next) {
-        return next.timer() != null || shares.setsAside(next, growth);
-    }
-
     RefusalOutcome outcomeOf(PreparedEntry next, Refusal refusal) {
-        if (refusal.cause() == FailureCause.REJECTION_HANDLED && (isProposed(next) || !keeps(next))) {
-            return RefusalOutcome.RETRIED;
-        }
         RefusalOutcome outcome = refusal.cause().outcomeFor(Origin.of(next, sent, blueprint.codec()), state.rules());
+        // Such work is never dropped. A timer is stored already, so setting it aside adds no item.
+        if (refusal.cause() == FailureCause.REJECTION_HANDLED && next.timer() == null) {
+            return outcome == RefusalOutcome.SET_ASIDE && shares.setsAside(next, growth)
+                    ? outcome
+                    : RefusalOutcome.RETRIED;
+        }
         if (outcome == RefusalOutcome.REFUSED && refusal.cause().isOfSize()) {
             return RefusalOutcome.RETRIED; // No results are logged, or even the refusal is too large to send.
         }

@@ -44,9 +44,10 @@ public enum FailureCause {
     /** The key of its entity, or of one that it sends a command to, is invalid. */
     INVALID_KEY(REFUSED, SET_ASIDE, SET_ASIDE, RETRIED, REFUSED, RETRIED),
     /**
-     * The fold has read the rejection of a call, and gone on. Others than timers are retried while too much is kept.
+     * The fold has returned something that a rejection after a call discards. An effect's result is retried while too
+     * much is set aside.
      */
-    REJECTION_HANDLED(EXEMPT, SET_ASIDE, SET_ASIDE, SET_ASIDE, EXEMPT, SET_ASIDE),
+    REJECTION_HANDLED(EXEMPT, SET_ASIDE, SET_ASIDE, RETRIED, EXEMPT, RETRIED),
     FOLD_THREW(FAILED, SET_ASIDE, SET_ASIDE, RETRIED, RETRIED, RETRIED),
     /** A machine with logged results does not reject on exceptions. The idempotency key stays free for the fix. */
     FOLD_FAILED(FAILED, SET_ASIDE, SET_ASIDE, RETRIED, RETRIED, RETRIED),

@@ -50,7 +50,7 @@ final class RefusalLog {
                         case NO_MEMORY -> "(the heap has no room for its rows)";
                         case UNREADABLE -> "(this release cannot read its command) " + details;
                         case REJECTION_HANDLED ->
-                            "(its fold went on after a rejection of Rows.call; use Rows.tryCall) " + details;
+                            "(a rejection would discard its result; use Rows.tryCall, and accept) " + details;
                         case FOLD_THREW, FOLD_FAILED -> "(its fold threw) " + details;
                         default -> "(its entity is refused) " + index;
                     };

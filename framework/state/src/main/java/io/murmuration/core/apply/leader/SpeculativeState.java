@@ -115,10 +115,8 @@ final class SpeculativeState {
             }
             refusal = releases.afterFailure(refusal);
         }
-        if (refusal != null
-                && decidesResults()
-                && (admission.answersWith(next, refusal) || admission.keepsAsTimer(next, refusal))) {
-            refusal = applyWithoutFold(next, refusal.why(), conditions);
+        if (refusal != null && decidesResults() && admission.answersWith(next, refusal)) {
+            refusal = refuseRequest(next, refusal.why(), conditions);
         }
         if (refusal == null) {
             return null;
@@ -214,11 +212,8 @@ final class SpeculativeState {
         return state.logsResults() || (!committed.blueprint().stored() && !mutable);
     }
 
-    /**
-     * Applies a result that only sends the refusal of a request, or keeps another command as a timer. Returns why even
-     * that is not admitted, or null.
-     */
-    private @Nullable Refusal applyWithoutFold(PreparedEntry next, String why, Admission.Conditions conditions) {
+    /** Applies a result that only sends the refusal. Returns why even that is not admitted, or null. */
+    private @Nullable Refusal refuseRequest(PreparedEntry next, String why, Admission.Conditions conditions) {
         meter.refused(next.index());
         disk.beforeFold();
         try {
