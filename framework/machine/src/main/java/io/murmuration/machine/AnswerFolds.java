@@ -68,16 +68,19 @@ final class AnswerFolds {
     /** Applies the first answer to a request. A request that was discarded during its delivery gets two. */
     @SuppressWarnings("unchecked") // the builder has checked the types
     private static <E> Applied<Entities<E>, Void> answer(Entities<E> entities, Response<?, ?> response, Meta meta) {
-        if (response.status() == Response.Status.ABANDONED) {
-            return Applied.of(entities);
-        }
-        if (response.status() == Response.Status.DISCARDED) {
-            return Applied.of(entities)
-                    .withActions(List.of(
-                            response.answered(Response.Status.UNKNOWN, null).emit()));
-        }
         EntityState<E> state = (EntityState<E>) entities;
         Cells cells = (Cells) state.table();
+        if (response.status() == Response.Status.ABANDONED) {
+            // Without logged results, a member with an earlier release would keep the request.
+            boolean forgets = response.endsWait() && cells.rules().keepsWork();
+            return Applied.of(forgets ? state.with(Incarnations.forget(cells, response, meta)) : entities);
+        }
+        if (response.status() == Response.Status.DISCARDED) {
+            Response<?, ?> next = response.endsWait()
+                    ? response.endingWait(Response.Status.ABANDONED)
+                    : response.answered(Response.Status.UNKNOWN, null);
+            return Applied.of(entities).withActions(List.of(next.emit()));
+        }
         Cells.Cell pending = cells.cell(response.pendingKey());
         if (!pending.exists()) {
             return Applied.of(entities);

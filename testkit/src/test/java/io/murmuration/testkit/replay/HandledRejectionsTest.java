@@ -2,17 +2,24 @@ package io.murmuration.testkit.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SystemCommand.Kind;
+import io.murmuration.machine.internal.Request;
+import io.murmuration.machine.internal.RequestOrAnswer;
+import io.murmuration.machine.internal.Response;
+import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.replay.Application.Trait;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work without a caller is kept if a rejection after a call would discard what its fold returns. */
@@ -157,6 +164,41 @@ final class HandledRejectionsTest {
 
         assertThat(leader.noteOf("b")).startsWith("UNKNOWN");
         assertThat(timers(leader)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, add 0", "false, delete", "true, add 0", "true, delete"})
+    void anAnswerThatIsDiscardedTwiceIsNoLongerAwaited(boolean sharded, String meanwhile) {
+        LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
+        leader.run("b", "add 1, request a > answer > throw");
+        leader.run("b", meanwhile);
+        leader.intervene(Kind.DISCARD_EFFECT, leader.effectId(0));
+        assertThat(awaited(leader)).hasSize(1);
+
+        leader.intervene(Kind.DISCARD_EFFECT, leader.effectId(0));
+
+        assertThat(awaited(leader)).isEmpty();
+        assertThat(leader.valueOf("b")).isEqualTo(meanwhile.equals("delete") ? 0 : 1);
+        assertThat(timers(leader)).isEmpty();
+        assertThat(leader.replica.pending().effects()).isEmpty();
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+    void theEndOfAWaitIsAddressedToItsSender() {
+        Response<?, ?> unknown = new Request<>(new UUID(0, 1), "", "b", "k", new Programs.Do("a", ""))
+                .answered(Response.Status.UNKNOWN, null);
+        var schema = EntityState.in(leader(false, FeatureLevel.LATEST).replica.state())
+                .schema();
+
+        assertThat(schema.keyOf(unknown.endingWait(Response.Status.ABANDONED)))
+                .isEqualTo("b");
+        assertThat(schema.keyOf(unknown.endingWait(Response.Status.DISCARDED)))
+                .isNull();
+    }
+
+    private static List<UUID> awaited(LeaderScript leader) {
+        return RequestOrAnswer.awaitedIn(RowTable.of(leader.replica.state()));
     }
 
     @ParameterizedTest

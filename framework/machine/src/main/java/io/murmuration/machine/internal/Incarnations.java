@@ -58,6 +58,14 @@ public final class Incarnations {
         }
     }
 
+    /** Ends the wait for an answer without reading its sender, which may be unreadable. */
+    public static Cells forget(Cells cells, RequestOrAnswer<?> request, Meta meta) {
+        CellWriter writer = new CellWriter(cells, meta);
+        writer.set(request.pendingKey(), null);
+        update(writer, request.kind(), request.sender(), null);
+        return writer.cells();
+    }
+
     /**
      * A pending request, in a form that needs no other cell.
      *

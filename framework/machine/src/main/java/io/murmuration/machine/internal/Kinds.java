@@ -136,9 +136,9 @@ public final class Kinds implements Function<Object, String> {
             return apply(request.command());
         }
         if (command instanceof Response<?, ?> response) {
-            return response.status() == Response.Status.DISCARDED || response.status() == Response.Status.ABANDONED
-                    ? ""
-                    : response.sender();
+            boolean local = response.status() == Response.Status.DISCARDED
+                    || (response.status() == Response.Status.ABANDONED && !response.endsWait());
+            return local ? "" : response.sender();
         }
         Kind kind = ofCommand(command);
         return kind == null ? "" : kind.key.apply(command);

@@ -23,6 +23,7 @@ public record Response<C, V>(UUID id, String kind, String sender, String key, C 
     public static final String KEY_PREFIX = "answer/";
 
     private static final String REFUSED = "refused ";
+    private static final String ENDED = "ended ";
 
     /** The outcomes of {@link Answer}, and one more. */
     public enum Status {
@@ -34,13 +35,26 @@ public record Response<C, V>(UUID id, String kind, String sender, String key, C 
         UNKNOWN,
         /** Never sent. The group in which an operator has discarded a carrier folds it, and sends {@link #UNKNOWN}. */
         DISCARDED,
-        /** Never sent. The operator has discarded that answer too, because its fold fails, so the sender gets none. */
+        /**
+         * The operator has discarded that answer too, because its fold fails, so the sender gets none. It is sent only
+         * if it {@linkplain Response#endsWait ends the wait}.
+         */
         ABANDONED
     }
 
     /** Sends it. The answers of one receiver to the requests of one effect key keep their order. */
     public Action.Emit emit() {
-        return new Action.Emit(KEY_PREFIX + (isMarked() ? key.substring(mark().length()) : key), this);
+        return new Action.Emit(KEY_PREFIX + plainKey(), this);
+    }
+
+    /** A response without a value that {@linkplain #endsWait ends the wait}. It is marked like a refusal. */
+    public Response<C, V> endingWait(Status next) {
+        return new Response<>(id, kind, sender, mark(ENDED) + plainKey(), command, next, List.of());
+    }
+
+    /** Whether it makes the sender's group forget the request, or sends the response that does. */
+    public boolean endsWait() {
+        return hasMark(ENDED);
     }
 
     /**
@@ -48,16 +62,21 @@ public record Response<C, V>(UUID id, String kind, String sender, String key, C 
      * its shard may run a release that could not decode another status or component.
      */
     public Response<C, V> markedAsRefused() {
-        return new Response<>(id, kind, sender, mark() + key, command, status, value);
+        return new Response<>(id, kind, sender, mark(REFUSED) + key, command, status, value);
     }
 
     /** It includes the id, so that no application's key is taken for it. */
-    private String mark() {
-        return REFUSED + id + " ";
+    private String mark(String word) {
+        return word + id + " ";
     }
 
-    private boolean isMarked() {
-        return key.startsWith(REFUSED) && key.startsWith(mark());
+    private boolean hasMark(String word) {
+        return key.startsWith(word) && key.startsWith(mark(word));
+    }
+
+    private String plainKey() {
+        String word = hasMark(REFUSED) ? REFUSED : ENDED;
+        return hasMark(word) ? key.substring(mark(word).length()) : key;
     }
 
     /** What the sender's fold receives. It may see the mark only if all members of its group do. */
@@ -65,7 +84,7 @@ public record Response<C, V>(UUID id, String kind, String sender, String key, C 
         Object only = value.isEmpty() ? null : value.get(0);
         return switch (status) {
             case ACCEPTED -> new Answer<>(Answer.Outcome.ACCEPTED, only, null);
-            case REJECTED -> new Answer<>(Answer.Outcome.REJECTED, null, only, readsMark && isMarked());
+            case REJECTED -> new Answer<>(Answer.Outcome.REJECTED, null, only, readsMark && hasMark(REFUSED));
             case UNKNOWN, DISCARDED, ABANDONED -> new Answer<>(Answer.Outcome.UNKNOWN, null, null);
         };
     }

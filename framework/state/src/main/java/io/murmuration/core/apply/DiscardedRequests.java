@@ -35,13 +35,17 @@ public final class DiscardedRequests {
     }
 
     /** The command to fold for any timer. */
-    static Encoded commandOf(ManagedState.Timer timer, Codec codec) {
+    static Encoded commandOf(ManagedState.Timer timer, Codec codec, LevelRules rules) {
         if (!timer.key().startsWith(TIMER_PREFIX)
                 || !RequestOrAnswer.isNamedIn(timer.command().manifest())) {
             return timer.command();
         }
         RequestOrAnswer<?> carrier = Objects.requireNonNull(RequestOrAnswer.in(codec.decode(timer.command())));
-        boolean again = carrier instanceof Response<?, ?> answer && answer.status() == Response.Status.UNKNOWN;
+        Response.Status status = carrier instanceof Response<?, ?> answer ? answer.status() : null;
+        if (status == Response.Status.UNKNOWN && rules.endsAbandonedWaits()) {
+            return codec.encode(((Response<?, ?>) carrier).endingWait(Response.Status.DISCARDED));
+        }
+        boolean again = status == Response.Status.UNKNOWN || status == Response.Status.ABANDONED;
         return codec.encode(carrier.answered(again ? Response.Status.ABANDONED : Response.Status.DISCARDED, null));
     }
 }

@@ -291,7 +291,7 @@ public final class Evaluator<S> {
 
     private Encoded commandOf(ManagedState.Timer timer, long index) {
         try {
-            return DiscardedRequests.commandOf(timer, codec);
+            return DiscardedRequests.commandOf(timer, codec, state.rules());
         } catch (Codec.CodecException unreadable) {
             throw new FoldFailed(
                     group,

@@ -141,6 +141,11 @@ public record LevelRules(int level, boolean standalone) {
         return level >= FeatureLevel.BOUNDED_REPLIES;
     }
 
+    /** Whether the sender's group forgets a request whose unknown outcome an operator has discarded. */
+    boolean endsAbandonedWaits() {
+        return level >= FeatureLevel.BOUNDED_REPLIES;
+    }
+
     FoldRules ofFolds() {
         return new FoldRules(foldsAt(FeatureLevel.CHECKED_REPLAY), true, foldsAt(FeatureLevel.LOGGED_RESULTS));
     }
