@@ -44,6 +44,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -121,6 +122,31 @@ final class ReleaseVerdictsTest extends DataFiles {
         assertLines(
                 checkWithClock(new Rounding.Clock(0)),
                 "needs a step: This release reads values of the kind clocks as other values.*loses alarms = 1");
+    }
+
+    record Note(String text) {}
+
+    interface AsUuid {
+        record Note(UUID text) {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "order-2030-01-31-00001"})
+    void reportsATextThatItsNewTypeWouldMisread(String text) throws IOException {
+        var former = Entities.startingFrom(new Note("none"), Run.class, Run::id)
+                .on(Run.class, (note, run, meta) -> Applied.of(new Note(text)));
+        var service = new FoldedService(new Application(former.build(), LOADER, SYSTEM), layout(0), new Random(1));
+        service.ask(0, "once", new Run("a"));
+        Path backup = service.backUp(next());
+
+        var machine = shelves(new AsUuid.Note(new UUID(0, 0)));
+        try (Application next = Diaries.start(machine, next(), alias(AsUuid.Note.class, Note.class))) {
+            assertLines(
+                    check(next, backup),
+                    "needs a step: In .*Note, text changes from String to UUID",
+                    "needs a step: The initial entity",
+                    "needs a step: This release reads values of the first kind as other values.*loses text = " + text);
+        }
     }
 
     record Ring(String clock) implements Command<Clock> {}

@@ -25,7 +25,6 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.util.Comparator;
-import java.util.Currency;
 import java.util.Date;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -105,9 +104,6 @@ class CodecConversionTest {
                 Arguments.of("1", DayOfWeek.class),
                 Arguments.of(" MONDAY", DayOfWeek.class),
                 Arguments.of("", LocalDate.class),
-                Arguments.of("", UUID.class),
-                Arguments.of("order-2030-01-31-00001", UUID.class),
-                Arguments.of("", Currency.class),
                 Arguments.of("", Character.class),
                 Arguments.of("true", Boolean.class),
                 Arguments.of("abcd", byte[].class),

@@ -10,19 +10,16 @@ import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.net.URL;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
-import java.util.Currency;
 import java.util.Date;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 final class ScalarReader extends DelegatingDeserializer {
 
     private static final long serialVersionUID = 1L;
-
-    private static final int UUID_CHARS = 36;
 
     private static final Expectation TEXT = in -> in.hasToken(JsonToken.VALUE_STRING);
     private static final Expectation INTEGER = in -> in.hasToken(JsonToken.VALUE_NUMBER_INT);
@@ -67,13 +62,6 @@ final class ScalarReader extends DelegatingDeserializer {
             Map.entry(BigDecimal.class, NUMBER),
             Map.entry(Boolean.class, in -> in.currentToken().isBoolean()),
             Map.entry(byte[].class, in -> in.hasToken(JsonToken.VALUE_EMBEDDED_OBJECT)),
-            // Jackson takes any 22 or 24 letters for the Base64 of a UUID.
-            Map.entry(
-                    UUID.class,
-                    in -> in.hasToken(JsonToken.VALUE_EMBEDDED_OBJECT)
-                            || (TEXT.isMet(in) && in.getTextLength() == UUID_CHARS)),
-            Map.entry(Currency.class, TEXT),
-            Map.entry(URL.class, TEXT),
             Map.entry(Date.class, DATE),
             Map.entry(AtomicLong.class, INTEGER),
             Map.entry(AtomicInteger.class, INTEGER),
