@@ -26,6 +26,9 @@ final class VersionMutants {
                                 "common = new Support(common.featureLevel(), lowest(announced, Support.NONE)"
                                         + ".machineVersion()); if (common.raises(members) &&")
                         .caughtByUnitTest(TEST + "aMemberThatWasRolledBackSinceItsAnnouncementPreventsTheActivation"),
+                Mutant.of("activates a version during the replay", TOPIC, "a refused release cannot be rolled back")
+                        .patch("core/log/LogState.java", "applied() < replaysUntil", "applied() < -replaysUntil")
+                        .caughtByUnitTest(TEST + "aLeaderActivatesItsVersionOnlyAfterItsReplay"),
                 Mutant.of("activates a version below its level", TOPIC, "the version is lost at a restart")
                         .patch("core/log/Support.java", ">= FeatureLevel.MANAGED_STATE;", ">= FeatureLevel.BASE;")
                         .caughtByUnitTest(TEST + "activatesNoVersionBelowItsFeatureLevel"),

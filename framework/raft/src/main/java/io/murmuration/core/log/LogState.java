@@ -33,6 +33,7 @@ final class LogState {
     private final CompactedPrefix prefix;
     private final FoldedEntries folded;
     private final Members founded;
+    private final long replaysUntil;
     private Set<String> announcement;
     private String yieldsTo = "";
     private ReleaseFit fit = ReleaseFit.UNKNOWN;
@@ -70,6 +71,7 @@ final class LogState {
         this.founded = recovered.founded();
         this.announcement = Set.copyOf(CapabilityAnnouncement.of(settings).toNames());
         this.commit = recovered.commit();
+        this.replaysUntil = recovered.commit();
         this.archivePins = new ArchivePins(this, recovered.metadata().pin());
         this.forks = new ForkCheck(this, recovered.metadata().lineage());
         this.metadata = new MetadataWrites(this, recovered);
@@ -159,9 +161,14 @@ final class LogState {
         activationHeld = held;
     }
 
-    /** A new group is exempt, because its first command may need a level. */
+    /**
+     * A new machine version waits for the replay, at which the release may yet refuse the data and need a rollback. A
+     * new group is exempt from any hold, because its first command may need a level.
+     */
     boolean holdsActivation() {
-        return members().featureLevel() > FeatureLevel.BASE && activationHeld.getAsBoolean();
+        boolean unproven =
+                applied() < replaysUntil && settings.capabilities().machineVersion() > members().machineVersion();
+        return members().featureLevel() > FeatureLevel.BASE && (unproven || activationHeld.getAsBoolean());
     }
 
     LinkWindows links() {

@@ -10,6 +10,7 @@ import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Lineage;
 import io.murmuration.core.model.LogRpc.ConfirmLevel;
 import io.murmuration.core.model.LogRpc.LevelConfirmed;
 import io.murmuration.core.model.LogRpc.Matched;
@@ -17,6 +18,7 @@ import io.murmuration.core.model.LogRpc.TypesKnown;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.ReplicaMetadata;
 import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.core.model.admin.AdminResponse;
 import java.util.ArrayList;
@@ -103,6 +105,51 @@ class VersionActivationTest {
         assertThat(members(agreed(leader(AT_ONE, 2), LEVEL, 3, 3)).machineVersion())
                 .as("the leader counts too")
                 .isEqualTo(2);
+    }
+
+    /** A replica with version 2 that has restarted with one committed entry. */
+    private static ReplicatedLog replaying(String self, Members members) {
+        Capabilities capabilities = new Capabilities(LEVEL, Set.of(), any -> 0, any -> Set.of(), Map.of(), false, 2);
+        ReplicatedLog log = new ReplicatedLog(
+                peer(self),
+                new LogSettings(Logs.T, 64 << 20, 0, false, command -> true, Set.of(), capabilities),
+                new Recovered(
+                        peer(self).incarnation(),
+                        Logs.GATEWAY_ID,
+                        Ballot.NONE,
+                        EntryId.NONE,
+                        members,
+                        members,
+                        Logs.entries(1, 1),
+                        new ReplicaMetadata(1, Lineage.EMPTY, null, null, null)));
+        log.machineReady(0);
+        log.fence(TERM, 1, 0);
+        return log;
+    }
+
+    @Test
+    void aLeaderActivatesItsVersionOnlyAfterItsReplay() {
+        ReplicatedLog log =
+                replaying("l", Logs.members("l").withFeatureLevel(LEVEL).withMachineVersion(1));
+        log.lead(TERM, new Moment(0, 1_000));
+        log.written(1, 0);
+        log.wake(T);
+        assertThat(members(log).machineVersion()).isOne();
+
+        log.applied(1);
+        log.wake(2 * T);
+        assertThat(members(log).machineVersion()).isEqualTo(2);
+    }
+
+    @Test
+    void aFollowerConfirmsItsVersionOnlyAfterItsReplay() {
+        ReplicatedLog log = replaying("a", AT_ONE);
+        assertThat(sent(log.receive(peer("l"), new ConfirmLevel(TERM, 1, true), 0), "l", LevelConfirmed.class))
+                .containsExactly(new LevelConfirmed(TERM, 1, LEVEL, 1));
+
+        log.applied(1);
+        assertThat(sent(log.receive(peer("l"), new ConfirmLevel(TERM, 2, true), 0), "l", LevelConfirmed.class))
+                .containsExactly(new LevelConfirmed(TERM, 2, LEVEL, 2));
     }
 
     @Test
