@@ -57,8 +57,11 @@ final class RolloutMutants {
                         .patch(GUARD, "defer(request.voters().majority());", "")
                         .caughtByUnitTest(BAD + "aCanaryThatLacksAClassGivesWayToTheMajority"),
                 Mutant.of("canary shortens the retention", SOURCE, "retries are applied again after a rollback")
-                        .patch("core/apply/leader/KeyRetention.java", "!schema.hasOtherFacts()", "schema != null")
+                        .patch("core/apply/leader/KeyRetention.java", "schema.hasOtherFacts()", "now == -1")
                         .caughtByUnitTest(BAD + "keysAreKeptUntilAllVotersHaveTheShorterRetention"),
+                Mutant.of("kept keys crowd out new ones", SOURCE, "a shorter retention refuses all keyed commands")
+                        .patch("core/apply/leader/KeyRetention.java", "outlived ? 0 :", "outlived ? 1 :")
+                        .caughtByUnitTest(BAD + "keysThatAreKeptForARollbackCrowdOutNoNewOnes"),
                 Mutant.of("other effects count as adopted", SOURCE, "a canary stops the majority's effects")
                         .patch("actor/driver/EntityScanDriver.java", " && !schema.hasOtherFacts()", "")
                         .caughtByUnitTest(BAD + "aCanaryThatDiffersOnlyInItsEffectsLosesToTheMajority"),

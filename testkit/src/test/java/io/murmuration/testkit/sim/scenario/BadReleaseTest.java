@@ -31,6 +31,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -287,6 +288,39 @@ final class BadReleaseTest {
         add("a");
         group.pass(1_000);
         assertThat(first.managed().retention()).isEqualTo(new ManagedState.Retention(1_000, 1 << 20));
+    }
+
+    private static Release retainingKeys(Duration time, long bytes, boolean refuses) {
+        EntityBuilder<Count> builder = counts("Count", "Tick")
+                .retainingKeys(time, bytes)
+                .on(Add.class, (count, add, meta) -> Applied.of(new Count(count.value() + 1, "Count"), 0));
+        return new Release(
+                (refuses ? builder.refusingKeysWhenFull() : builder).build(), GOOD.types(), GOOD.fingerprint(), "");
+    }
+
+    /** The previous release has room for more keys, or is full and drops the oldest. */
+    @ParameterizedTest
+    @CsvSource({"1048576, true", "4096, false"})
+    void keysThatAreKeptForARollbackCrowdOutNoNewOnes(long bytes, boolean refuses) {
+        Release next = retainingKeys(Duration.ofSeconds(1), 4_096, true);
+        Release old = retainingKeys(Duration.ofDays(1), bytes, refuses);
+        begin(old, next);
+        group.codes.put(old, new Code("1", "day", ""));
+        group.codes.put(next, new Code("2", "second", ""));
+        deploy(old, first, second, third);
+        for (int key = 0; key < 100; key++) {
+            assertThat(group.ask(second, "k" + key, new Add("a")).failure).isNull();
+        }
+
+        deploy(next, first);
+        assertThat(group.transferTo(first).failure).isNull();
+        group.pass(2_000);
+        assertThat(group.ask(second, "canary", new Add("a")).failure).isNull();
+
+        deploy(next, second, third);
+        assertThat(group.ask(second, "deployed", new Add("a")).failure).isNull();
+        group.pass(2_000);
+        assertThat(first.managed().retention().millis()).isEqualTo(1_000);
     }
 
     @Test

@@ -244,6 +244,13 @@ final class MixedReleases extends EngineGroup {
         return run(node, calls.next(node, command, false, 20 * T.toNanos()));
     }
 
+    /** The same with an idempotency key. */
+    SimCall ask(SimNode node, String key, Command<?> command) {
+        SimCall call = calls.next(node, command, false, 20 * T.toNanos());
+        call.key = key;
+        return run(node, call);
+    }
+
     SimCall transferTo(SimNode node) {
         return run(node, calls.order(node, new AdminRequest.TransferLeadership(node.name()), 20 * T.toNanos()));
     }

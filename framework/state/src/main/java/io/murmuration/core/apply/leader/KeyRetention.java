@@ -7,6 +7,7 @@ import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.ManagedState.Retention;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -38,6 +39,9 @@ final class KeyRetention {
 
     private Retention wanted;
 
+    /** Whether the group has adopted another release. Dropped keys do not return, so this one lowers nothing yet. */
+    private boolean keeps;
+
     // As of this node's last report.
     private Members members = Members.NONE;
     private EntryId applied = EntryId.NONE;
@@ -58,17 +62,23 @@ final class KeyRetention {
 
     /** As of the last {@link #step}. */
     Retention wanted() {
-        return wanted;
-    }
-
-    /** What this node may log. Dropped keys do not return, so it lowers nothing until all voters have its release. */
-    Retention permitted() {
-        ReplicaSchema schema = state.schema();
-        if (schema == null || !schema.hasOtherFacts()) {
+        if (!keeps) {
             return wanted;
         }
         Retention logged = state.managed().keys.retention();
         return new Retention(Math.max(wanted.millis(), logged.millis()), Math.max(wanted.bytes(), logged.bytes()));
+    }
+
+    /**
+     * The size at which a machine that refuses new keys does so, or 0. Keys that only the adopted release retains make
+     * room instead, because it takes an applied command to adopt this one.
+     */
+    long refusedAtBytes() {
+        ManagedState.Key oldest = keeps ? state.managed().keys.oldest() : null;
+        boolean outlived = oldest != null
+                && declared.millis() < state.managed().keys.retention().millis()
+                && state.time().elapsedMillis() - oldest.elapsedMillis() > declared.millis();
+        return outlived ? 0 : wanted().bytes();
     }
 
     void reported(Peer member, long bytes) {
@@ -79,6 +89,8 @@ final class KeyRetention {
     }
 
     void step(long now) {
+        ReplicaSchema schema = state.schema();
+        keeps = schema != null && schema.hasOtherFacts();
         if (!followsDisk || !state.managed().areRows() || state.applied().equals(applied)) {
             return;
         }

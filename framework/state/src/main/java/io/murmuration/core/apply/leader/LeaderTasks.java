@@ -291,7 +291,7 @@ public final class LeaderTasks {
         if (relations != null && !machine.isReplaying()) {
             relations.step(term != 0 && term == state.applied().term(), now);
         }
-        dryRuns.step(options.refusesKeys() ? retention.wanted().bytes() : 0);
+        dryRuns.step(options.refusesKeys() ? retention.refusedAtBytes() : 0);
         if (dryRuns.isCopying()) {
             machine.pauseForCopy(true);
         }
@@ -360,7 +360,7 @@ public final class LeaderTasks {
         if (requestedRetention != null && !requestedRetention.equals(logged)) {
             return;
         }
-        ManagedState.Retention wanted = pressure.limit(retention.permitted(), now);
+        ManagedState.Retention wanted = pressure.limit(retention.wanted(), now);
         if (options.refusesKeys()
                 && wanted.bytes() < logged.bytes()
                 && !dryRuns.latest().managed().keys.hasRoom(0, wanted.bytes())) {
