@@ -44,8 +44,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a release of a machine of entities means by its data, beyond the fields of its types. The stored schema keeps it
- * for {@code check-release}, and no node acts on it. A value is kept in its encoded form, so that a later release reads
- * it through its aliases and migrations. The text is stored, and a reader skips the topics that it does not know.
+ * for {@code check-release}, and a node only compares it with its own. A value is kept in its encoded form, so that a
+ * later release reads it through its aliases and migrations. The text is stored, and a reader skips the topics that it
+ * does not know.
  *
  * @param items the fields of each item, by its topic, a space and its name
  */
@@ -66,7 +67,10 @@ public record ReleaseFacts(Map<String, List<String>> items) {
     public enum Topic {
         /** The partition rule, under an empty name. */
         PARTITIONS,
-        /** How idempotency keys are kept: milliseconds, bytes, and whether new ones are refused. */
+        /**
+         * How idempotency keys are kept: milliseconds, bytes, and whether new ones are refused. The name {@code feed}
+         * has the first two for events.
+         */
         RETENTION,
         /** A type with Jackson annotations and their hash. The empty name says that this topic is recorded. */
         ANNOTATIONS,
@@ -103,6 +107,13 @@ public record ReleaseFacts(Map<String, List<String>> items) {
                         Long.toString(options.retention().time().toMillis()),
                         Long.toString(options.retention().bytes()),
                         Boolean.toString(options.refusesKeys())));
+        MachineOptions.Publishing feed = options.publishing();
+        if (feed != null) {
+            facts.put(
+                    Topic.RETENTION,
+                    "feed",
+                    List.of(Long.toString(feed.time().toMillis()), Long.toString(feed.bytes())));
+        }
         facts.put(Topic.ANNOTATIONS, "", List.of());
         codec.annotationHashes().forEach((type, hash) -> facts.put(Topic.ANNOTATIONS, type, List.of(hash)));
         codec.types().stream()

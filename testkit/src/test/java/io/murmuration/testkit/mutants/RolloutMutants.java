@@ -62,6 +62,9 @@ final class RolloutMutants {
                 Mutant.of("kept keys crowd out new ones", SOURCE, "a shorter retention refuses all keyed commands")
                         .patch("core/apply/leader/KeyRetention.java", "outlived ? 0 :", "outlived ? 1 :")
                         .caughtByUnitTest(BAD + "keysThatAreKeptForARollbackCrowdOutNoNewOnes"),
+                Mutant.of("canary trims the feed", SOURCE, "consumers miss events after a rollback")
+                        .patch("core/apply/AppliedState.java", "hasOtherFacts() ?", "hasOtherRelations() ?")
+                        .caughtByUnitTest(BAD + "eventsAreKeptUntilAllVotersHaveTheShorterRetention"),
                 Mutant.of("other effects count as adopted", SOURCE, "a canary stops the majority's effects")
                         .patch("actor/driver/EntityScanDriver.java", " && !schema.hasOtherFacts()", "")
                         .caughtByUnitTest(BAD + "aCanaryThatDiffersOnlyInItsEffectsLosesToTheMajority"),

@@ -235,6 +235,10 @@ public final class AppliedState<S> {
             OutcomeEntries.end(managed, next);
             managed.endLateRelease(next.time().clockMillis());
         }
+        if (feed != null && schema != null && rules.storesDigests()) {
+            // No rollback would bring the events back.
+            feed.retainAlsoFor(schema.hasOtherFacts() ? schema.describedFeed() : null);
+        }
         FeedRows events = storedFeed();
         if (events != null) {
             events.trim(next.index(), next.time().elapsedMillis());

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -321,6 +322,40 @@ final class BadReleaseTest {
         assertThat(group.ask(second, "deployed", new Add("a")).failure).isNull();
         group.pass(2_000);
         assertThat(first.managed().retention().millis()).isEqualTo(1_000);
+    }
+
+    private static Release publishing(Duration time, long bytes) {
+        StateMachine<?> machine = counts("Count", "Tick")
+                .publishing(Added.class, time, bytes)
+                .on(Add.class, (count, add, meta) -> Applied.of(count, 0).publish(new Added("Added")))
+                .build();
+        return new Release(machine, Set.of(BASE, "Count", "Tick", "Added"), GOOD.fingerprint(), "");
+    }
+
+    private static long eventsOn(SimNode node) {
+        return node.machine().appliedState().feed().count();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1048576", "86400, 4096"})
+    void eventsAreKeptUntilAllVotersHaveTheShorterRetention(long seconds, long bytes) {
+        Release next = publishing(Duration.ofSeconds(seconds), bytes);
+        Release old = publishing(Duration.ofDays(1), 1 << 20);
+        beginCanary(old, new Code("1", "long", ""), next, new Code("2", "short", ""));
+        for (SimNode leader : List.of(second, first)) {
+            assertThat(group.transferTo(leader).failure).isNull();
+            IntStream.range(0, 30).forEach(any -> add("a"));
+            group.pass(3_000);
+        }
+        deploy(next, first);
+        add("a");
+        group.pass(200);
+        assertThat(group.nodes()).map(BadReleaseTest::eventsOn).containsOnly(62L);
+
+        deploy(next, second, third);
+        add("a");
+        group.pass(3_000);
+        assertThat(group.nodes()).map(BadReleaseTest::eventsOn).allMatch(count -> count < 30);
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The events of one replica. All replicas number them alike, but each drops the oldest entries' on its own: no fold can
@@ -42,8 +43,9 @@ public final class FeedRows {
 
     private final FeedTable table;
     private final Projections projections;
-    private final long millisMax;
-    private final long declaredBytes;
+    private final MachineOptions.Publishing declared;
+    private long millisMax;
+    private long declaredBytes;
     private long snapshotBytesMax = HEAP_BYTES_MAX;
     private long heapBytesMax = HEAP_BYTES_MAX;
 
@@ -75,8 +77,15 @@ public final class FeedRows {
         this.dropped = new DroppedPartitions(partitions, first);
         this.table = table;
         this.projections = new Projections(table);
+        this.declared = declared;
         this.millisMax = declared.time().toMillis();
         this.declaredBytes = declared.bytes();
+    }
+
+    /** Keeps at least the events that another release's feed does. With null, only this release's limits apply. */
+    public void retainAlsoFor(@Nullable FeedRows other) {
+        millisMax = Math.max(declared.time().toMillis(), other == null ? 0 : other.millisMax);
+        declaredBytes = Math.max(declared.bytes(), other == null ? 0 : other.declaredBytes);
     }
 
     /** A snapshot has replaced the table. */

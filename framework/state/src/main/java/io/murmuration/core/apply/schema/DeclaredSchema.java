@@ -9,6 +9,7 @@ import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.machine.spi.EntityState;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,12 +45,44 @@ public final class DeclaredSchema {
                 kinds.describe(version, codec::storedName),
                 bounded(codec.typeShapes()),
                 codec.migrationVersions(),
-                feed == null
-                        ? ""
-                        : codec.storedName(feed.type()) + " " + feed.time().toMillis() + " " + feed.bytes(),
+                feed == null ? "" : feedOf(codec.storedName(feed.type()), feed.time().toMillis(), feed.bytes()),
                 Set.of(),
                 false,
                 TypeHistory.EMPTY.adopting(fingerprints(kinds, bareTypes(kinds, machine.options()), codec, withFacts)));
+    }
+
+    private static String feedOf(String type, long millis, long bytes) {
+        return type + " " + millis + " " + bytes;
+    }
+
+    /** The retention in the description of a feed, which must not be empty. */
+    static MachineOptions.Publishing limitsOf(String feed) {
+        String[] words = feed.split(" ", -1);
+        return new MachineOptions.Publishing(
+                Object.class,
+                Duration.ofMillis(Long.parseLong(words[words.length - 2])),
+                Long.parseLong(words[words.length - 1]));
+    }
+
+    /** A release describes no shorter retention of events than the stored one until the group has adopted it. */
+    static StoredSchema retainingEventsOf(StoredSchema stored, StoredSchema declared) {
+        if (stored.feed().isEmpty() || declared.feed().isEmpty() || !differInFacts(stored, declared)) {
+            return declared;
+        }
+        MachineOptions.Publishing before = limitsOf(stored.feed());
+        MachineOptions.Publishing own = limitsOf(declared.feed());
+        String feed = feedOf(
+                declared.feed().replaceFirst(" [0-9]+ [0-9]+$", ""),
+                Math.max(before.time().toMillis(), own.time().toMillis()),
+                Math.max(before.bytes(), own.bytes()));
+        return new StoredSchema(
+                declared.relations(),
+                declared.shapes(),
+                declared.migrations(),
+                feed,
+                declared.dropped(),
+                declared.imported(),
+                declared.history());
     }
 
     /** Whether both descriptions have {@link #FACTS}, and those differ. */

@@ -8,7 +8,6 @@ import io.murmuration.core.apply.feed.FeedTable;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.MachineRpc.SchemaReport;
 import io.murmuration.core.model.text.Remedy;
-import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.FoldRules;
@@ -26,7 +25,6 @@ import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -210,21 +208,13 @@ public final class ReplicaSchema {
         return comparison().upgrade();
     }
 
-    /** The feed of the description, for a release that declares none. */
+    /** The feed of the description, for a release that declares none or is not adopted. */
     public @Nullable FeedRows describedFeed() {
         return isStored() ? describedFeed : null;
     }
 
     private @Nullable FeedRows feedOf(String description) {
-        String[] words = description.split(" ", -1);
-        return description.isEmpty()
-                ? null
-                : new FeedRows(
-                        new FeedTable(store),
-                        new MachineOptions.Publishing(
-                                Object.class,
-                                Duration.ofMillis(Long.parseLong(words[words.length - 2])),
-                                Long.parseLong(words[words.length - 1])));
+        return description.isEmpty() ? null : new FeedRows(new FeedTable(store), DeclaredSchema.limitsOf(description));
     }
 
     /** A check of the state at a log index has found these indices to differ from their rows. */
@@ -273,7 +263,8 @@ public final class ReplicaSchema {
 
     private SchemaCheck check() {
         StoredSchema declared = DeclaredSchema.of(machine, codec, version, withFacts);
-        return new SchemaCheck(Objects.requireNonNullElse(StoredSchema.read(store.table()), declared), declared, kinds);
+        StoredSchema stored = Objects.requireNonNullElse(StoredSchema.read(store.table()), declared);
+        return new SchemaCheck(stored, DeclaredSchema.retainingEventsOf(stored, declared), kinds);
     }
 
     private Comparison comparison() {
