@@ -65,6 +65,10 @@ final class RolloutMutants {
                 Mutant.of("canary trims the feed", SOURCE, "consumers miss events after a rollback")
                         .patch("core/apply/AppliedState.java", "hasOtherFacts() ?", "hasOtherRelations() ?")
                         .caughtByUnitTest(BAD + "eventsAreKeptUntilAllVotersHaveTheShorterRetention"),
+                Mutant.of("idle group has no decoders", SOURCE, "a canary refuses the majority's commands")
+                        .patch("core/log/MemberReleases.java", " || majority.contains(peer.node())", "")
+                        .caughtByUnitTest(
+                                BAD + "aCanaryThatLacksACommandGivesWayThoughTheGroupWasIdleUnderTheLastRelease"),
                 Mutant.of("other effects count as adopted", SOURCE, "a canary stops the majority's effects")
                         .patch("actor/driver/EntityScanDriver.java", " && !schema.hasOtherFacts()", "")
                         .caughtByUnitTest(BAD + "aCanaryThatDiffersOnlyInItsEffectsLosesToTheMajority"),

@@ -152,7 +152,8 @@ final class MemberReleases {
 
     /**
      * The voters that should lead if this node cannot decode a command. A release that is not adopted leaves it to the
-     * one that is. Between releases with the same types, the {@link #majority} decides what is valid.
+     * one that is, or to the {@link #majority}, whose release an idle group has not adopted. Between releases with the
+     * same types, the majority decides what is valid.
      */
     List<String> decoders(long now) {
         List<String> majority = majority(now);
@@ -160,7 +161,7 @@ final class MemberReleases {
                 .filter(peer -> mayTakeOver(peer, now))
                 .filter(peer -> releaseOf(peer).equals(own)
                         ? majority.contains(peer.node())
-                        : state.fit().isUnadopted() && !fitOf(peer).isUnadopted())
+                        : state.fit().isUnadopted() && (!fitOf(peer).isUnadopted() || majority.contains(peer.node())))
                 .map(Peer::node)
                 .toList();
     }

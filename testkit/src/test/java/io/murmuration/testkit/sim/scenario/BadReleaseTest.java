@@ -359,6 +359,27 @@ final class BadReleaseTest {
     }
 
     @Test
+    void aCanaryThatLacksACommandGivesWayThoughTheGroupWasIdleUnderTheLastRelease() {
+        Release sending = release("Count", "Tick", "Sent");
+        Release idle = release("Count", "Tick", "Sent");
+        Release canary = release("Count", "Renamed", "Tick");
+        begin(sending, idle, canary);
+        group.codes.put(sending, new Code("1", "first", ""));
+        group.codes.put(idle, new Code("2", "second", ""));
+        group.codes.put(canary, new Code("3", "third", ""));
+        deploy(sending, first, second, third);
+        add("a");
+        deploy(idle, first, second, third);
+        deploy(canary, first);
+        assertThat(group.transferTo(first).failure).isNull();
+
+        assertThat(group.ask(second, new Tick("a", "Sent")).failure).isNull();
+
+        assertThat(countOf("a")).isEqualTo(new Count(2, "Count"));
+        assertLeadershipRests();
+    }
+
+    @Test
     void theFactsOfAReleaseAreRecordedOnceAllVotersHaveIt() {
         Release next = release("Count", "Tick");
         beginCanary(GOOD, new Code("1", "old", ""), next, new Code("2", "new", ""));
