@@ -32,7 +32,6 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -300,11 +299,14 @@ final class BadReleaseTest {
     }
 
     /** The previous release has room for more keys, or is full and drops the oldest. */
-    @ParameterizedTest
-    @CsvSource({"1048576, true", "4096, false"})
-    void keysThatAreKeptForARollbackCrowdOutNoNewOnes(long bytes, boolean refuses) {
+    @Test
+    void keysThatAreKeptForARollbackCrowdOutNoNewOnes() {
+        shortenKeysOf(retainingKeys(Duration.ofDays(1), 1 << 20, true));
+        shortenKeysOf(retainingKeys(Duration.ofDays(1), 4_096, false));
+    }
+
+    private void shortenKeysOf(Release old) {
         Release next = retainingKeys(Duration.ofSeconds(1), 4_096, true);
-        Release old = retainingKeys(Duration.ofDays(1), bytes, refuses);
         begin(old, next);
         group.codes.put(old, new Code("1", "day", ""));
         group.codes.put(next, new Code("2", "second", ""));
@@ -336,10 +338,13 @@ final class BadReleaseTest {
         return node.machine().appliedState().feed().count();
     }
 
-    @ParameterizedTest
-    @CsvSource({"1, 1048576", "86400, 4096"})
-    void eventsAreKeptUntilAllVotersHaveTheShorterRetention(long seconds, long bytes) {
-        Release next = publishing(Duration.ofSeconds(seconds), bytes);
+    @Test
+    void eventsAreKeptUntilAllVotersHaveTheShorterRetention() {
+        shortenFeedTo(publishing(Duration.ofSeconds(1), 1 << 20));
+        shortenFeedTo(publishing(Duration.ofDays(1), 4_096));
+    }
+
+    private void shortenFeedTo(Release next) {
         Release old = publishing(Duration.ofDays(1), 1 << 20);
         beginCanary(old, new Code("1", "long", ""), next, new Code("2", "short", ""));
         for (SimNode leader : List.of(second, first)) {
