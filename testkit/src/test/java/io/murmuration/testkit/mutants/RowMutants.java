@@ -51,7 +51,8 @@ final class RowMutants {
                                 "Long.MAX_VALUE - rounded(bytes)",
                                 "rounded(bytes)")
                         .withFaults(SimulatorTrial.LEDGER + "LOSS")
-                        .caughtBy("MANAGED_STATE", "KEY_ONCE"),
+                        .caughtBy("MANAGED_STATE", "KEY_ONCE")
+                        .from(2),
                 Mutant.of("small partition pays for others", SOURCE, "its newest key is dropped at once")
                         .patch("machine/internal/PartitionUsage.java", "own > total / SMALL_PARTS", "own > 0")
                         .caughtByUnitTest(
