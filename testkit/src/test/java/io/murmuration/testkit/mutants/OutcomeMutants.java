@@ -38,7 +38,7 @@ final class OutcomeMutants {
                         .patch(ROWS, "outcome.index() > summary().expiredIndex && ", "")
                         .caughtByUnitTest(LATE),
                 Mutant.of("outcome waits for ever", RULE, "a later charge with an equal value is skipped")
-                        .patch(ROWS, "outcome != null && expected && equal", "outcome != null && equal")
+                        .patch(ROWS, "certain && expected && equal", "certain && equal")
                         .caughtByUnitTest(LATE),
                 Mutant.of("two effects take one outcome", RULE, "a new period is never charged")
                         .patch("core/apply/leader/Deliveries.java", " && claims(head, match.outcome())", "")
@@ -52,8 +52,14 @@ final class OutcomeMutants {
                 Mutant.of("expiry covers other shards' commands", RULE, "a late decision ships twice")
                         .patch(ROWS, "now.unused > 0 && millis <= now.shownUntilMillis", "false")
                         .caughtByUnitTest(TEST + "aRepetitionThatAnotherShardCausesAfterTheExpiryWaits"),
+                Mutant.of("caller's work stays new to a second undo", RULE, "a subscription is charged twice")
+                        .patch(ROWS, "now.cut = Math.max(now.cut, each.cut());", "")
+                        .caughtByUnitTest(TEST + "aSecondUndoRecognizesWhatCallersHaveBegunSinceTheFirst"),
+                Mutant.of("new run takes a skipped run's outcome", RULE, "a daily job does nothing for days")
+                        .patch(ROWS, " && root.clockIndex() <= outcome.cut()", "")
+                        .caughtByUnitTest(TEST + "aRunAtATimeThatTheOldServiceHasNotSeenTakesNoOutcomeByItself"),
                 Mutant.of("outcome matches a caller's effect", RULE, "a new purchase gets an old receipt")
-                        .patch(ROWS, "(root == Root.BACKUP && effect", "(effect")
+                        .patch(ROWS, "(root == Kind.BACKUP && effect", "(effect")
                         .caughtByUnitTest(TEST + "theNewEffectOfACallerIsNeitherSkippedNorQuestioned"));
     }
 }

@@ -6,6 +6,7 @@ import io.murmuration.core.apply.rows.ListedOutcomes;
 import io.murmuration.core.apply.rows.ListedOutcomes.Match;
 import io.murmuration.core.apply.rows.ListedOutcomes.Verdict;
 import io.murmuration.core.apply.rows.WorkRoots;
+import io.murmuration.core.apply.rows.WorkRoots.Kind;
 import io.murmuration.core.apply.rows.WorkRoots.Root;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ManagedState;
@@ -107,7 +108,8 @@ final class OutcomeEntries {
         } else if (next.effect() != null) {
             root = roots.of(next.effect());
         } else if (next.payload() instanceof Payload.Proposed proposed) {
-            root = SourcedCommand.hasDependency(proposed.command()) ? Root.OTHER_SHARD : Root.CALLER;
+            Kind kind = SourcedCommand.hasDependency(proposed.command()) ? Kind.OTHER_SHARD : Kind.CALLER;
+            root = new Root(kind, next.index(), 0);
         }
         roots.folded(next.index(), root, fired, change.actions(), key -> tables.timers.get(key) != null);
     }

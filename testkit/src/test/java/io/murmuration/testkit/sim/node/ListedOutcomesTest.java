@@ -23,6 +23,8 @@ import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CellKeys;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -59,6 +61,9 @@ class ListedOutcomesTest {
 
     record Plan(String key, String timer, Bill bill) implements Change, Command<Void> {}
 
+    /** Charges at each full minute of the clock, and skips those that it has missed. */
+    record Chime(String key, int times) implements Change, Command<Void> {}
+
     record Charge(String key, int cents) {}
 
     record Receipt(String key, String number) {}
@@ -89,6 +94,13 @@ class ListedOutcomesTest {
                         (paid, it, meta) -> it.delay().isZero()
                                 ? Applied.of(paid).emit(it.key(), new Buy(it.key(), it.cents()))
                                 : Applied.of(paid).schedule("order", it.delay(), new Buy(it.key(), it.cents())))
+                .on(Chime.class, (paid, it, meta) -> {
+                    var charged = Applied.of(paid).emit(it.key(), new Charge(it.key(), 10));
+                    Instant next = meta.clock().truncatedTo(ChronoUnit.MINUTES).plus(MINUTE);
+                    return it.times() == 1
+                            ? charged
+                            : charged.scheduleAt("chime", next, new Chime(it.key(), it.times() - 1));
+                })
                 .on(Plan.class, (paid, it, meta) -> Applied.of(paid).schedule(it.timer(), MINUTE, it.bill()))
                 .on(
                         Bill.class,
@@ -389,6 +401,51 @@ class ListedOutcomesTest {
         sendFromAnotherShard(new Buy("ann", 10));
         leader.skip(MINUTE);
 
+        assertThat(waiting()).singleElement().asString().contains("may be a new one");
+    }
+
+    @Test
+    void aSecondUndoRecognizesWhatCallersHaveBegunSinceTheFirst() {
+        listCharge("ann", 10, Certainty.REPEATS);
+        release();
+        leader.ask(null, new Subscribe("ann", 10, 2, MINUTE));
+        leader.intervene(Kind.HOLD, "timers,effects");
+        UUID second = new UUID(8, 8);
+        EntryId cut = leader.machine.applied();
+        leader.commit(new Payload.MembersSet(leader.machine
+                .appliedState()
+                .members()
+                .withPredecessors(Predecessors.restoredFrom(second).withForks(List.of(new Fork(second, cut))))));
+        list("ann", new Charge("ann", 10), MINUTE, Certainty.REPEATS, new Charged("ann", "second"));
+        list.set(0, list.remove(1).forRestoreOf(second, cut.index(), 0));
+        release();
+
+        leader.ask(null, new Order("ann", 10, Duration.ofMillis(1)));
+        leader.skip(MINUTE.multipliedBy(3));
+
+        // The outcome of the first list is older than the subscription, so it stands for neither of its periods.
+        assertThat(leader.delivered)
+                .containsExactly(new Charge("ann", 10), new Receipt("ann", "second"), new Charge("ann", 10));
+    }
+
+    @Test
+    void aRunAtATimeThatTheOldServiceHasNotSeenTakesNoOutcomeByItself() {
+        leader.intervene(Kind.RELEASE, "effects");
+        leader.ask(null, new Chime("ann", 3));
+        leader.pass(10);
+        leader.intervene(Kind.HOLD, "effects");
+        leader.skip(MINUTE.multipliedBy(3));
+        leader.delivered.clear();
+        IntStream.rangeClosed(1, 3)
+                .forEach(run -> list("ann", new Charge("ann", 10), MINUTE.multipliedBy(run), Certainty.REPEATS, null));
+        release();
+
+        leader.skip(MINUTE.multipliedBy(2));
+
+        assertThat(leader.delivered).isEmpty();
+        assertThat(tables().outcomes.unusedCount()).isEqualTo(2);
+        assertThat(leader.follower(MACHINE).appliedState().table().rowBytes())
+                .isEqualTo(leader.machine.appliedState().table().rowBytes());
         assertThat(waiting()).singleElement().asString().contains("may be a new one");
     }
 

@@ -10,6 +10,7 @@ import static io.murmuration.core.apply.rows.OutcomeRows.UNREPEATED;
 import static io.murmuration.core.apply.rows.OutcomeRows.key;
 
 import io.murmuration.core.apply.rows.ListedOutcome.Certainty;
+import io.murmuration.core.apply.rows.WorkRoots.Kind;
 import io.murmuration.core.apply.rows.WorkRoots.Root;
 import io.murmuration.core.apply.tables.EffectBacklog;
 import io.murmuration.core.model.Encoded;
@@ -130,6 +131,9 @@ public final class ListedOutcomes {
         long spanMillis;
         long highestIndex;
 
+        /** The last index in the backup of the newest list. */
+        long cut;
+
         /** The outcomes up to this index have expired, so none of them is expected, or stored again. */
         long expiredIndex;
 
@@ -195,6 +199,7 @@ public final class ListedOutcomes {
                 read.unused = in.number();
                 read.shownUntilMillis = in.number();
                 read.standing = VERDICTS.get((int) in.number());
+                read.cut = in.number();
             }
             summary = read;
         }
@@ -218,6 +223,7 @@ public final class ListedOutcomes {
                         .number(now.unused)
                         .number(now.shownUntilMillis)
                         .number(VERDICTS.indexOf(now.standing))
+                        .number(now.cut)
                         .finish());
     }
 
@@ -242,6 +248,7 @@ public final class ListedOutcomes {
                 }
                 now.spanMillis = Math.max(now.spanMillis, each.afterMillis());
                 now.highestIndex = Math.max(now.highestIndex, each.index());
+                now.cut = Math.max(now.cut, each.cut());
             }
         }
         if (added) {
@@ -319,8 +326,12 @@ public final class ListedOutcomes {
         if (!isActive()) {
             return false;
         }
-        Root root = roots.of(effect);
-        return root == Root.OTHER_SHARD || (root == Root.BACKUP && effect.elapsedMillis() <= summary().endMillis);
+        Kind root = rootOf(effect);
+        return root == Kind.OTHER_SHARD || (root == Kind.BACKUP && effect.elapsedMillis() <= summary().endMillis);
+    }
+
+    private Kind rootOf(Effect effect) {
+        return roots.of(effect).after(summary().cut);
     }
 
     private boolean isWithin(Effect effect, long afterMillis) {
@@ -340,20 +351,32 @@ public final class ListedOutcomes {
         boolean known = outcome != null && outcome.certainty() != Certainty.UNKNOWN;
         boolean expected =
                 outcome != null && outcome.index() > now.expiredIndex && isWithin(effect, outcome.afterMillis());
-        if (outcome != null && expected && equal && outcome.certainty() == Certainty.REPEATS) {
+        Root root = roots.of(effect);
+        // A run at a time that the old service has not reached may be new, because a job can skip those that it missed.
+        boolean certain =
+                outcome != null && outcome.certainty() == Certainty.REPEATS && root.clockIndex() <= outcome.cut();
+        if (certain && expected && equal) {
             return Verdict.COMPLETE;
         }
         // Another shard may have sent it for a caller, so the operator must have been able to see it.
-        boolean repeats =
-                known && expected && (equal || effect.index() <= now.standingIndex || roots.of(effect) == Root.BACKUP);
+        boolean ofBackup = outcome != null && root.after(outcome.cut()) == Kind.BACKUP;
+        boolean repeats = known && expected && (equal || effect.index() <= now.standingIndex || ofBackup);
         return repeats || now.standing == Verdict.DELIVER ? now.standing : Verdict.ASK;
     }
 
+    /** Skips the outcomes of an earlier list, if the effect follows from a caller's command since that restore. */
     private @Nullable ListedOutcome first(byte[] prefix, Effect effect) {
-        byte[] value = rows.first(prefix);
-        ListedOutcome outcome =
-                value != null && OutcomeRows.hasKind(prefix, BY_IDENTITY) ? ListedOutcome.of(value) : at(value);
+        Root root = roots.of(effect);
+        byte[] value = rows.first(prefix, each -> {
+            ListedOutcome found = root.kind() == Kind.CALLER ? outcomeIn(prefix, each) : null;
+            return found != null && root.after(found.cut()) == Kind.CALLER;
+        });
+        ListedOutcome outcome = value == null ? null : outcomeIn(prefix, value);
         return outcome == null || outcome.index() > effect.index() ? null : outcome;
+    }
+
+    private @Nullable ListedOutcome outcomeIn(byte[] prefix, byte[] value) {
+        return OutcomeRows.hasKind(prefix, BY_IDENTITY) ? ListedOutcome.of(value) : at(value);
     }
 
     private @Nullable ListedOutcome at(byte @Nullable [] key) {
@@ -370,7 +393,7 @@ public final class ListedOutcomes {
         if (match != null && match.outcome() != null && match.usesUp()) {
             delete(match.outcome());
         }
-        if (nowMillis - effect.elapsedMillis() > LATE_MILLIS && isCompared(effect) && roots.of(effect) == Root.BACKUP) {
+        if (nowMillis - effect.elapsedMillis() > LATE_MILLIS && isCompared(effect) && rootOf(effect) == Kind.BACKUP) {
             resumed(nowMillis);
         }
         roots.removed(effect);

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of {@link ListedOutcomes} and {@link WorkRoots}, which expire together. Not thread-safe. */
@@ -67,9 +68,9 @@ final class OutcomeRows {
         return row.isDeleted() ? null : row.value();
     }
 
-    /** The value of the first row with a prefix. */
-    byte @Nullable [] first(byte[] prefix) {
-        Row row = rows.scan(prefix, prefix, any -> false);
+    /** The first value with a prefix that is not skipped. */
+    byte @Nullable [] first(byte[] prefix, Predicate<byte[]> skips) {
+        Row row = rows.scan(prefix, prefix, each -> skips.test(each.value()));
         return row == null ? null : row.value();
     }
 

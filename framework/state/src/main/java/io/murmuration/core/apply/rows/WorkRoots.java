@@ -12,19 +12,35 @@ import org.jspecify.annotations.Nullable;
  * with its timer or effects, or at the latest with the {@link ListedOutcomes}. Replicated state. Not thread-safe.
  */
 public final class WorkRoots {
-    /** A root is stored as its position in this list. */
-    private static final List<Root> ROOTS = List.of(Root.BACKUP, Root.CALLER, Root.OTHER_SHARD);
+    /** A kind is stored as its position in this list. */
+    private static final List<Kind> KINDS = List.of(Kind.BACKUP, Kind.CALLER, Kind.OTHER_SHARD);
 
     private final OutcomeRows rows;
 
     /** What some work follows from. */
-    public enum Root {
-        /** Work that was pending in the backup, and may happen for the second time. It has no row. */
+    public enum Kind {
+        /** Work that was pending in the backup, and may happen for the second time. */
         BACKUP,
         /** A command that a caller has sent since the restore. It repeats nothing. */
         CALLER,
         /** A command of another shard, which may follow from either. */
         OTHER_SHARD
+    }
+
+    /**
+     * The rows are part of a later backup, so a root has the indices that tell which restores it is new to.
+     *
+     * @param index the entry of the command, or 0
+     * @param clockIndex the last entry that has postponed the work to a time of the wall clock, or 0
+     */
+    public record Root(Kind kind, long index, long clockIndex) {
+        /** It has no row. */
+        public static final Root BACKUP = new Root(Kind.BACKUP, 0, 0);
+
+        /** What it is to a restore whose backup ends with this index. */
+        Kind after(long cut) {
+            return index <= cut ? Kind.BACKUP : kind;
+        }
     }
 
     WorkRoots(OutcomeRows rows) {
@@ -40,7 +56,11 @@ public final class WorkRoots {
     }
 
     private static Root rootIn(byte @Nullable [] value) {
-        return value == null ? Root.BACKUP : ROOTS.get((int) new RowInput(value).number());
+        return value == null ? Root.BACKUP : read(new RowInput(value));
+    }
+
+    private static Root read(RowInput in) {
+        return new Root(KINDS.get((int) in.number()), in.number(), in.number());
     }
 
     private static byte[] timerRow(String key) {
@@ -66,15 +86,25 @@ public final class WorkRoots {
             Action action = each.action();
             if (action instanceof Action.Emit) {
                 emitted++;
-            } else if (action instanceof Action.Cancel || (action instanceof Action.Schedule && root == Root.BACKUP)) {
+            } else if (action instanceof Action.Cancel) {
                 rows.delete(timerRow(action.key()));
-            } else if (action instanceof Action.Schedule
-                    && (action.key().equals(fired) || !isPending.test(action.key()))) {
-                rows.put(timerRow(action.key()), valueOf(root, 1));
+            } else if (action instanceof Action.Schedule timer) {
+                boolean moved = root.kind() != Kind.BACKUP && !timer.key().equals(fired) && isPending.test(timer.key());
+                scheduled(index, moved ? ofTimer(timer.key()) : root, timer);
             }
         }
-        if (root != Root.BACKUP && emitted > 0) {
+        if (!root.equals(Root.BACKUP) && emitted > 0) {
             rows.put(OutcomeRows.key(OutcomeRows.ENTRY_ROOT, index), valueOf(root, emitted));
+        }
+    }
+
+    private void scheduled(long index, Root root, Action.Schedule timer) {
+        if (timer.at() != null && !timer.delay().isZero()) {
+            rows.put(timerRow(timer.key()), valueOf(new Root(root.kind(), root.index(), index), 1));
+        } else if (root.equals(Root.BACKUP)) {
+            rows.delete(timerRow(timer.key()));
+        } else {
+            rows.put(timerRow(timer.key()), valueOf(root, 1));
         }
     }
 
@@ -83,7 +113,7 @@ public final class WorkRoots {
         byte[] value = rows.get(key);
         if (value != null) {
             RowInput in = new RowInput(value);
-            Root root = ROOTS.get((int) in.number());
+            Root root = read(in);
             long left = in.number() - 1;
             if (left == 0) {
                 rows.delete(key);
@@ -94,6 +124,11 @@ public final class WorkRoots {
     }
 
     private static byte[] valueOf(Root root, long pending) {
-        return new RowOutput().number(ROOTS.indexOf(root)).number(pending).finish();
+        return new RowOutput()
+                .number(KINDS.indexOf(root.kind()))
+                .number(root.index())
+                .number(root.clockIndex())
+                .number(pending)
+                .finish();
     }
 }
