@@ -58,6 +58,9 @@ final class OutcomeMutants {
                 Mutant.of("new run takes a skipped run's outcome", RULE, "a daily job does nothing for days")
                         .patch(ROWS, " && root.clockIndex() <= outcome.cut()", "")
                         .caughtByUnitTest(TEST + "aRunAtATimeThatTheOldServiceHasNotSeenTakesNoOutcomeByItself"),
+                Mutant.of("each decision extends the list", RULE, "a subscription waits in every period")
+                        .patch(ROWS, "? waited : used != null", "? waited : true")
+                        .caughtByUnitTest(TEST + "deliveringOtherValuesDoesNotKeepTheListAliveForEver"),
                 Mutant.of("outcome matches a caller's effect", RULE, "a new purchase gets an old receipt")
                         .patch(ROWS, "(root == Kind.BACKUP && effect", "(effect")
                         .caughtByUnitTest(TEST + "theNewEffectOfACallerIsNeitherSkippedNorQuestioned"));

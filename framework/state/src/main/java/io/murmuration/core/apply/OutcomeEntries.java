@@ -74,23 +74,23 @@ final class OutcomeEntries {
             return new Reply.Declined("The effect does not wait for a decision, so it is delivered. To remove it"
                     + " without a result, discard it.");
         }
-        tables.outcomes.decide(effect, Verdict.COMPLETE, next.time().elapsedMillis());
+        tables.outcomes.decide(effect, Verdict.COMPLETE);
         tables.effects.report(queue);
         return Reply.Replied.VOID;
     }
 
     static Reply decideAll(Verdict verdict, ManagedTables tables, PreparedEntry next) {
         if (tables.outcomes.isActive()) {
-            tables.outcomes.decideAll(verdict, next.index(), next.time().elapsedMillis());
+            tables.outcomes.decideAll(verdict, next.index());
         }
         return Reply.Replied.VOID;
     }
 
     /** The retry of an effect that waits for a decision is the decision to deliver it. */
-    static void retried(ManagedState.Effect effect, ManagedTables tables, LogTime now) {
+    static void retried(ManagedState.Effect effect, ManagedTables tables) {
         Match match = tables.outcomes.match(effect);
         if (match != null && match.verdict() == Verdict.ASK) {
-            tables.outcomes.decide(effect, Verdict.DELIVER, now.elapsedMillis());
+            tables.outcomes.decide(effect, Verdict.DELIVER);
         }
     }
 

@@ -120,7 +120,7 @@ final class SystemCommands {
             tables.remove(queue, effect, now);
             DiscardedRequests.discarded(effect, tables.timers, now);
         } else if (first.id().equals(effect.id())) {
-            OutcomeEntries.retried(effect, tables, now);
+            OutcomeEntries.retried(effect, tables);
             tables.effects.report(queue);
         } else {
             return new Reply.Declined(

@@ -429,6 +429,24 @@ class ListedOutcomesTest {
     }
 
     @Test
+    void deliveringOtherValuesDoesNotKeepTheListAliveForEver() {
+        leader.ask(null, new Subscribe("ann", 10, 9, Duration.ofMinutes(30)));
+        list("ann", new Charge("ann", 666), Duration.ofMinutes(30), Certainty.REPEATS, null);
+        release();
+
+        for (int period = 1; period <= 7; period++) {
+            leader.skip(Duration.ofMinutes(period == 1 ? 45 : 30));
+            if (!waiting().isEmpty()) {
+                leader.intervene(Kind.RETRY_EFFECT, idOf("ann"));
+            }
+        }
+        leader.skip(Duration.ofMinutes(30));
+
+        assertThat(leader.delivered).hasSize(8);
+        assertThat(tables().outcomes.unrepeatedCount()).isOne();
+    }
+
+    @Test
     void aRunAtATimeThatTheOldServiceHasNotSeenTakesNoOutcomeByItself() {
         leader.intervene(Kind.RELEASE, "effects");
         leader.ask(null, new Chime("ann", 3));

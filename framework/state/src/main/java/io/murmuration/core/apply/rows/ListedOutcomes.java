@@ -384,17 +384,24 @@ public final class ListedOutcomes {
         return value == null ? null : ListedOutcome.of(value);
     }
 
-    /** Uses up the outcome of an effect that leaves the backlog. */
+    /**
+     * Uses up the outcome of an effect that leaves the backlog. If it was held up, so is what follows from it. Only an
+     * effect that came in time or uses up an outcome extends the list, or each period of a timer would do so again.
+     */
     public void removed(Effect effect, long nowMillis) {
         if (!isActive()) {
             return;
         }
         Match match = match(effect);
-        if (match != null && match.outcome() != null && match.usesUp()) {
-            delete(match.outcome());
+        ListedOutcome used = match != null && match.usesUp() ? match.outcome() : null;
+        if (used != null) {
+            delete(used);
         }
-        if (nowMillis - effect.elapsedMillis() > LATE_MILLIS && isCompared(effect) && rootOf(effect) == Kind.BACKUP) {
-            resumed(nowMillis);
+        if (isCompared(effect) && !summary().hasExpired()) {
+            boolean waited = nowMillis - effect.elapsedMillis() > LATE_MILLIS;
+            if (isWithin(effect, summary().spanMillis) ? waited : used != null) {
+                resumed(nowMillis);
+            }
         }
         roots.removed(effect);
     }
@@ -416,23 +423,14 @@ public final class ListedOutcomes {
     }
 
     /** Records an operator's decision about one effect. */
-    public void decide(Effect effect, Verdict verdict, long nowMillis) {
+    public void decide(Effect effect, Verdict verdict) {
         rows.put(key(DECIDED, effect.id()), new byte[] {(byte) VERDICTS.indexOf(verdict)});
-        decided(nowMillis);
     }
 
     /** The same about all doubtful effects, now and later. */
-    public void decideAll(Verdict verdict, long index, long nowMillis) {
+    public void decideAll(Verdict verdict, long index) {
         summary().standing = verdict;
         summary().standingIndex = index;
-        decided(nowMillis);
-    }
-
-    /** What follows from the effect has waited too. After the expiry, it is another shard's, and stays compared. */
-    private void decided(long nowMillis) {
-        if (!summary().hasExpired()) {
-            summary().extendFrom(nowMillis);
-        }
         saveSummary();
     }
 
