@@ -12,7 +12,9 @@ import io.murmuration.Delivery;
 import io.murmuration.Group;
 import io.murmuration.GroupClient;
 import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.core.apply.rows.ListedOutcome;
 import io.murmuration.data.archive.Archive;
+import io.murmuration.data.archive.SegmentFile;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -25,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -199,8 +202,7 @@ final class UndoIT {
     @Test
     void aHoldAtTheEndOfAnArchiveMayHaveBeenReleased() throws Exception {
         makeAMistake("n1", false);
-        nodes.run(members, "hold --confirm shop").exits(0);
-        follower.awaitNow();
+        holdAndArchive();
         follower.stop();
         nodes.run(members, "release --confirm shop").exits(0);
         assertEachPeriodOnce(periodsOf("ann").size() + 2);
@@ -216,6 +218,81 @@ final class UndoIT {
                 .until(() -> charged.size() > chargedBefore
                         || nodes.run(members, "effects").out().contains("that the archive lacks"));
         assertEachPeriodOnce(1);
+    }
+
+    @Test
+    void aHoldMayHaveBeenReleasedInAGapAndADamagedBaseProlongsThat() throws Exception {
+        makeAMistake("n1", false);
+        String until = timeOfMistake();
+        holdAndArchive();
+        follower.stop();
+        assertThat(uncoveredMillis(listOf(until))).isZero();
+
+        chargeBetweenHolds();
+        nodes.run(members, "purge").exits(0);
+        follow();
+        chargeBetweenHolds();
+        follower.awaitNow();
+        follower.stop();
+
+        assertThat(Archive.read(archive(), line -> {}).intervals()).hasSize(2);
+        assertThat(uncoveredMillis(listOf(until))).isPositive();
+        Path second = Archive.read(archive(), line -> {}).bases().get(1).file(0);
+        flipByte(second, (int) Files.size(second) - 1);
+        Duration undone = Duration.between(Instant.parse(until), Instant.now());
+        // The list allows a minute for the clocks.
+        assertThat(uncoveredMillis(listOf(until)))
+                .isGreaterThan(undone.plusSeconds(59).toMillis());
+    }
+
+    @Test
+    void aHoldMayHaveBeenReleasedInADamagedOrMissingSegment() throws Exception {
+        makeAMistake("n1", false);
+        String until = timeOfMistake();
+        holdAndArchive();
+        int intact = Archive.read(archive(), line -> {}).files().size();
+        chargeBetweenHolds();
+        follower.awaitNow();
+        follower.stop();
+        assertThat(uncoveredMillis(listOf(until))).isZero();
+        List<SegmentFile> files = Archive.read(archive(), line -> {}).files();
+        while (files.get(intact).describe().parts().get(0).chunks().isEmpty()) {
+            intact++;
+        }
+
+        flipByte(files.get(intact).path(), 2);
+        assertThat(uncoveredMillis(listOf(until))).isPositive();
+
+        Files.delete(files.get(intact).path());
+        assertThat(uncoveredMillis(listOf(until))).isPositive();
+    }
+
+    private void holdAndArchive() {
+        nodes.run(members, "hold --confirm shop").exits(0);
+        follower.awaitNow();
+    }
+
+    private void chargeBetweenHolds() {
+        nodes.run(members, "release --confirm shop").exits(0);
+        assertEachPeriodOnce(periodsOf("ann").size() + 2);
+        nodes.run(members, "hold --confirm shop").exits(0);
+    }
+
+    private static void flipByte(Path file, int position) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[position] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    /** For how long a list makes unlisted effects wait. */
+    private static long uncoveredMillis(Path list) throws IOException {
+        for (String text : Files.readAllLines(list)) {
+            JsonNode line = new ObjectMapper().readTree(text);
+            if (line.has("uncovered")) {
+                return ListedOutcome.parse(line.path("match").asText()).afterMillis();
+            }
+        }
+        return 0;
     }
 
     private CommandRun release(Path list) {

@@ -122,6 +122,9 @@ final class DeliveredEffects implements Closeable {
     /** The numbers of the intervals whose last hold is not known to have lasted while the archive lacks the log. */
     private final Set<Integer> mayBeReleased = new HashSet<>();
 
+    /** The numbers of those whose successor is damaged, so that the list lacks more than the gap. */
+    private final Set<Integer> beforeDamage = new HashSet<>();
+
     private long undoneBefore;
     private long unknown;
     private long givenUp;
@@ -420,7 +423,7 @@ final class DeliveredEffects implements Closeable {
                         .run(entry -> reader.reached("Listing the later effects of", group, entry));
             } catch (DamagedFile damaged) {
                 unheld = true;
-                beganHeld = false;
+                beforeDamage.add(gapsMillis.size() - 1);
                 warnings.add(damaged.getMessage() + " The backup does not need it, but the list lacks later effects of "
                         + group + " in timeline " + interval.name() + ".");
             }
@@ -437,11 +440,11 @@ final class DeliveredEffects implements Closeable {
         }
         Work work = Work.of(words);
         int interval = work.interval();
-        long uncovered = interval == DAMAGED || interval == gapsMillis.size()
+        boolean damaged = interval == DAMAGED || beforeDamage.contains(interval);
+        long uncovered = damaged || interval == gapsMillis.size()
                 ? work.horizonMillis()
                 : gapsMillis.get(interval) + CLOCK_MILLIS;
-        if (work.dueInMillis() > uncovered
-                || (work.held() && interval != DAMAGED && !mayBeReleased.contains(interval))) {
+        if (work.dueInMillis() > uncovered || (work.held() && !damaged && !mayBeReleased.contains(interval))) {
             return;
         }
         uncoveredMillis = Math.max(uncoveredMillis, work.afterMillis() + Math.max(0, uncovered));

@@ -196,7 +196,9 @@ public final class TimeRestore {
             CutBackup backup = new CutBackup(reader, cut, effects, isUndo);
             backup.writeTo(file);
             warnings.addAll(backup.warnings);
-            Interval listed = effects.addLaterIntervals(reader, cut, holdLasts, warnings);
+            // Only an undo has seen that the archive reaches the present. Damage may hide what followed a hold.
+            boolean endsWithLog = isUndo || reader.archive.problems().isEmpty();
+            Interval listed = effects.addLaterIntervals(reader, cut, holdLasts && endsWithLog, warnings);
             reader.archive.problems().forEach(each -> warnings.add("The archive is damaged or incomplete: " + each));
             if (effects.count(Origin.DISCARDED) > 0) {
                 warnings.add("Timers and effects that an operator has discarded after the time can be pending again: "
