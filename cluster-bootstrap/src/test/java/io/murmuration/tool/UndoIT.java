@@ -184,6 +184,10 @@ final class UndoIT {
         assertThat(export.exits(0).err()).contains("cannot take the list of effects");
         run(undone.at("/steps/1/lines/0/line").asText());
         start(node -> List.of("--data-dir", root.resolve("new").toString()));
+        stopNodes();
+        CommandRun.of("recover", "--data-dir", root.resolve("new"), "--group=shop", "--confirm=shop")
+                .exits(0);
+        start(node -> List.of("--data-dir", root.resolve("new").toString()));
         follower.awaitNow();
 
         List<String> lines = Files.readAllLines(root.resolve("before.effects.jsonl"));

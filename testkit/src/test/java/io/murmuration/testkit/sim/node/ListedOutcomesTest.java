@@ -625,6 +625,19 @@ class ListedOutcomesTest {
     }
 
     @Test
+    void aListStillBelongsToItsGroupAfterARecoveryButNotAfterAnotherRestore() {
+        ListedOutcome outcome = ListedOutcome.naming(OLD, CUT);
+        List<Fork> forks = List.of(new Fork(OLD, EntryId.NONE), new Fork(LoneLeader.ID, new EntryId(9, 1)));
+        Predecessors recovered =
+                Predecessors.restoredFrom(OLD).recovering(LoneLeader.ID).withForks(forks);
+
+        assertThat(outcome.belongsTo(recovered)).isTrue();
+        assertThat(ListedOutcome.naming(OLD, CUT + 1).belongsTo(recovered)).isFalse();
+        assertThat(outcome.belongsTo(Predecessors.restoredFrom(LoneLeader.ID).withForks(forks)))
+                .isFalse();
+    }
+
+    @Test
     void theStoredFormDoesNotChange() {
         Encoded value = new Encoded(33, "Charge#2", new byte[] {1});
         ListedOutcome outcome = new ListedOutcome(

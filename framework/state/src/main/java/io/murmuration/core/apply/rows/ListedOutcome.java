@@ -122,12 +122,16 @@ public record ListedOutcome(
         return new UUID(bytes.getLong(), bytes.getLong());
     }
 
-    /** Whether a group with these predecessors was restored from the list's backup. Below level 8, it has no fork. */
+    /**
+     * Whether the last restore of a group with these predecessors was from the list's backup. Recoveries may have
+     * followed it. Below level 8, it has no fork.
+     */
     public boolean belongsTo(Predecessors predecessors) {
-        return predecessors.groups().contains(restoredFrom)
-                && predecessors.forks().stream()
-                        .noneMatch(fork ->
-                                fork.group().equals(restoredFrom) && fork.last().index() != cut);
+        return predecessors.forks().stream()
+                .filter(fork -> !predecessors.supersedes(fork.group()))
+                .reduce((earlier, later) -> later)
+                .map(fork -> fork.group().equals(restoredFrom) && fork.last().index() == cut)
+                .orElseGet(() -> !predecessors.superseded() && predecessors.groups().contains(restoredFrom));
     }
 
     public ListedOutcome with(Certainty other) {
