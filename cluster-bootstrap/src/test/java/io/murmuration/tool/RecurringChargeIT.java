@@ -190,6 +190,12 @@ final class RecurringChargeIT {
                 .contains("Nothing was released");
         if (scope.startsWith("--service")) {
             String shard = lines(list()).get(0).path("group").asText();
+            Path other = Files.writeString(
+                    root.resolve("other"), Files.readString(list()).replace("-of-", "-of-1"));
+            assertThat(nodes.run("n1", "release --group", shard, "--confirm", shard, "--outcomes", other)
+                            .exits(2)
+                            .err())
+                    .contains("has no shard " + shard);
             nodes.run("n1", "release --group", shard, "--confirm", shard, "--outcomes", list())
                     .exits(0);
         }

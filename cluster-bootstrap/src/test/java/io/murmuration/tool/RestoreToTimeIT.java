@@ -216,6 +216,12 @@ final class RestoreToTimeIT {
         }
 
         assertThat(history().exits(0).json().findValuesAsText("fate")).containsExactly("kept", "discarded");
+        // Scripts take each line of the list for an effect.
+        assertThat(CommandRun.of("restore", archive(), "--until=latest", "--out", root.resolve("quiet"))
+                        .exits(0)
+                        .out())
+                .contains("--outcomes none");
+        assertThat(root.resolve("quiet.effects.jsonl")).isEmptyFile();
         // The backup's own commands, which have resumed the shards before that time, are no loss.
         String until = history().json().at("/changes/1/restoreUntil").asText();
         assertThat(CommandRun.of("check-backup", archive()).exits(0).out())
@@ -403,7 +409,7 @@ final class RestoreToTimeIT {
         for (String line : Files.readAllLines(root.resolve("backup.effects.jsonl"))) {
             effects.add(new ObjectMapper().readTree(line));
         }
-        assertThat(effects.remove(effects.size() - 1).has("end")).isTrue();
+        assertThat(effects.get(effects.size() - 1).has("end")).isTrue();
         return effects;
     }
 

@@ -55,6 +55,10 @@ final class OutcomeUpload {
                 (group, outcome) -> sharded |= shardOf(group) >= 0 && !group.equals(store.name());
         read(check);
         end.forEach(check);
+        if (!end.isEmpty() && end.keySet().stream().allMatch(group -> shardOf(group) < 0)) {
+            throw CommandException.unusable(list + " is of a service that has no shard " + store.name()
+                    + ". Name the list of its own backup. Nothing was released.");
+        }
     }
 
     /** Whether the checked list is for all shards of a service. */
@@ -107,8 +111,8 @@ final class OutcomeUpload {
         }
         if (end.isEmpty()) {
             throw CommandException.unusable(list + " lacks its last line, which has the field \"end\", so it is"
-                    + " incomplete or from an earlier release. Copy it again, or write it again with restore --until."
-                    + " Nothing was released.");
+                    + " incomplete or from an earlier release. Copy it again, or write it again with restore --until,"
+                    + " and follow the steps that it prints. Nothing was released.");
         }
     }
 

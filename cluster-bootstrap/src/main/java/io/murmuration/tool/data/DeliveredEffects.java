@@ -364,8 +364,8 @@ final class DeliveredEffects implements Closeable {
     }
 
     /**
-     * Continues the list through the intervals that follow the cut's, ends it, and returns the last interval. A damaged
-     * file shortens the list, but does not fail the restore.
+     * Continues the list through the intervals that follow the cut's, and returns the last one. A damaged file
+     * shortens the list, but does not fail the restore.
      *
      * @param holdLasts whether a hold with which the archive ends is taken to be still in force
      */
@@ -404,7 +404,6 @@ final class DeliveredEffects implements Closeable {
         if (uncoveredMillis >= 0) {
             new TreeMap<>(ends).forEach(this::addUncovered);
         }
-        addEnd(ofCut.timeline().logs().get(0).group());
         warn(last, warnings);
         return last;
     }
@@ -460,13 +459,18 @@ final class DeliveredEffects implements Closeable {
         lines.add(line.put("uncovered", true).toString(), Advice.DECIDE, outcome);
     }
 
-    private void addEnd(String firstGroup) {
-        ObjectNode line = lineOf(firstGroup, new UUID(0, 0).toString(), Origin.UNKNOWN, Outcome.UNKNOWN);
-        ObjectNode cuts = line.putObject("end");
-        new TreeMap<>(ends)
-                .forEach((group, end) -> cuts.put(
-                        group, ListedOutcome.naming(end.group(), end.index()).text()));
-        lines.end(line);
+    /**
+     * Ends the list with the name of its backup.
+     *
+     * @param evenIfEmpty whether a list without effects gets a line for that
+     */
+    void end(boolean evenIfEmpty) {
+        TreeMap<String, End> sorted = new TreeMap<>(ends);
+        ObjectNode more = Output.object();
+        ObjectNode cuts = more.putObject("end");
+        sorted.forEach((group, end) ->
+                cuts.put(group, ListedOutcome.naming(end.group(), end.index()).text()));
+        lines.end(more, evenIfEmpty ? Output.object().put("group", sorted.firstKey()) : null);
     }
 
     private static ObjectNode lineOf(String group, String id, Origin origin, Outcome outcome) {

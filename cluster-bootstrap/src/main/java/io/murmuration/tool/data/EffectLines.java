@@ -45,6 +45,9 @@ final class EffectLines implements Closeable {
     private final Writer postponed;
     private final Map<Advice, Long> counts = new EnumMap<>(Advice.class);
 
+    /** The newest line, which is not written yet. */
+    private @Nullable String last;
+
     EffectLines(Path file) throws IOException {
         out = Files.newBufferedWriter(file);
         postponedFile = Staging.newFile(file.resolveSibling(file.getFileName() + ".postponed"));
@@ -69,14 +72,27 @@ final class EffectLines implements Closeable {
         if (outcome != null) {
             more.put("match", outcome.text());
         }
-        write(
-                out,
-                fields.substring(0, fields.length() - 1) + "," + more.toString().substring(1));
+        if (last != null) {
+            write(out, last);
+        }
+        last = joined(fields, more);
     }
 
-    /** Ends the list with a line that stands for no effect, so that a copy which was cut off can be told. */
-    void end(ObjectNode fields) {
-        write(out, fields.put("advice", Advice.NONE.label()).toString());
+    private static String joined(String fields, ObjectNode more) {
+        return fields.substring(0, fields.length() - 1) + "," + more.toString().substring(1);
+    }
+
+    /**
+     * Adds fields to the last line, so that a copy which was cut off can be told. Scripts take each line for an effect.
+     *
+     * @param ifEmpty the fields of the line that an empty list gets for this, or null to leave that empty
+     */
+    void end(ObjectNode more, @Nullable ObjectNode ifEmpty) {
+        if (last != null) {
+            write(out, joined(last, more));
+        } else if (ifEmpty != null) {
+            write(out, joined(ifEmpty.put("advice", Advice.NONE.label()).toString(), more));
+        }
     }
 
     /** Keeps a line on disk until {@link #resume}, with a note of one line. */

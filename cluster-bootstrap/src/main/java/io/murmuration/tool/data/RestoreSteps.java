@@ -78,7 +78,7 @@ record RestoreSteps(
                                     : ". If the nodes stay below feature level 8, " + manually + " instead:");
             List<String> options = List.of(
                     "--outcomes",
-                    absolute(written.list()),
+                    written.listIsEmpty() ? "none" : absolute(written.list()),
                     "--confirm",
                     written.layout().name());
             steps.add(new Step("release", text, List.of(remote("release", options))));

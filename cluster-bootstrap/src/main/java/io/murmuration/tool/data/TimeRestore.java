@@ -73,7 +73,14 @@ public final class TimeRestore {
      * @param held whether it starts with all work held
      */
     record Written(
-            Path backup, Path list, Layout layout, Hosts hosts, boolean storesHold, boolean held, ObjectNode json) {}
+            Path backup,
+            Path list,
+            boolean listIsEmpty,
+            Layout layout,
+            Hosts hosts,
+            boolean storesHold,
+            boolean held,
+            ObjectNode json) {}
 
     /** Whether any of the options is given. */
     public boolean isRequested() {
@@ -143,7 +150,14 @@ public final class TimeRestore {
                 Layout layout = ArchiveReader.layoutOf(interval.timeline());
                 ObjectNode json = json(result, target, effects);
                 return new Written(
-                        target, effects, layout, hosts, result.backup().storesHold, result.backup().held, json);
+                        target,
+                        effects,
+                        Files.size(effects) == 0,
+                        layout,
+                        hosts,
+                        result.backup().storesHold,
+                        result.backup().held,
+                        json);
             }
         });
     }
@@ -199,6 +213,7 @@ public final class TimeRestore {
             // Only an undo has seen that the archive reaches the present. Damage may hide what followed a hold.
             boolean endsWithLog = isUndo || reader.archive.problems().isEmpty();
             Interval listed = effects.addLaterIntervals(reader, cut, holdLasts && endsWithLog, warnings);
+            effects.end(isUndo);
             reader.archive.problems().forEach(each -> warnings.add("The archive is damaged or incomplete: " + each));
             if (effects.count(Origin.DISCARDED) > 0) {
                 warnings.add("Timers and effects that an operator has discarded after the time can be pending again: "

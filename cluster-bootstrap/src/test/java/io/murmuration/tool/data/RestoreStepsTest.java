@@ -73,7 +73,7 @@ final class RestoreStepsTest {
         new CommandLine(printer).setOut(new PrintWriter(text, true));
         Layout layout = new Layout("shop", 2, 2, Partitions.NONE);
         var written = new TimeRestore.Written(
-                Path.of("/it's/$x"), Path.of("/list"), layout, hosts(), storesHold, held, json);
+                Path.of("/it's/$x"), Path.of("/list"), false, layout, hosts(), storesHold, held, json);
         new RestoreSteps(written, "/data/{node}", RestoreSteps.ANY_URL, staysBelowLevel8).report(printer.output, json);
         return text.toString();
     }

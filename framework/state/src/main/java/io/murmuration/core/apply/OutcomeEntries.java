@@ -49,7 +49,7 @@ final class OutcomeEntries {
         if (!tables.hold.kinds().contains(HeldWork.EFFECTS) && outcomes.stream().anyMatch(tables.outcomes::isNew)) {
             return new Reply.Declined("The effects of the group are not held, so it may have repeated some"
                     + " already, and their outcomes would then stand for later ones. Run \"murmuration hold\", delete"
-                    + " the lines of those that it has repeated from the list, and repeat this command.");
+                    + " the field \"match\" from the lines of those that it has repeated, and repeat this command.");
         }
         tables.outcomes.store(outcomes, now.elapsedMillis());
         return Reply.Replied.VOID;
