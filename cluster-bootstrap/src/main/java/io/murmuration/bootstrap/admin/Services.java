@@ -92,8 +92,8 @@ final class Services {
         String problem = service.admin().local().problem();
         String why = problem != null
                 ? problem
-                : ApiException.unwrap(failure).getMessage() + " The shards serve without it, but no replica moves."
-                        + " Run \"murmuration explain\" on the voters of group "
+                : ApiException.unwrap(failure).getMessage() + " Shards that have a quorum serve without it, but no"
+                        + " replica moves. Run \"murmuration explain\" on the voters of group "
                         + service.definition().placementGroup() + ".";
         return new ApiException(
                 503, "placement_unavailable", "The placement of " + service.group() + " cannot be read. " + why);
