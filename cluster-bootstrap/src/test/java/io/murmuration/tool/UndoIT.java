@@ -257,6 +257,7 @@ final class UndoIT {
         int intact = Archive.read(archive(), line -> {}).files().size();
         chargeBetweenHolds();
         follower.awaitNow();
+        follower.awaitNow(); // Only a later segment shows that one is missing.
         follower.stop();
         assertThat(uncoveredMillis(listOf(until))).isZero();
         List<SegmentFile> files = Archive.read(archive(), line -> {}).files();

@@ -62,7 +62,7 @@ final class OutcomeMutants {
                         .patch(ROWS, "? waited : used != null", "? waited : true")
                         .caughtByUnitTest(TEST + "deliveringOtherValuesDoesNotKeepTheListAliveForEver"),
                 Mutant.of("outcome matches a caller's effect", RULE, "a new purchase gets an old receipt")
-                        .patch(ROWS, "(root == Kind.BACKUP && effect", "(effect")
+                        .patch("core/apply/rows/WorkRoots.java", "index <= cut ? Kind.BACKUP : kind", "Kind.BACKUP")
                         .caughtByUnitTest(TEST + "theNewEffectOfACallerIsNeitherSkippedNorQuestioned"));
     }
 }
