@@ -1,11 +1,15 @@
 package io.murmuration.tool.data;
 
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.machine.internal.EntityRows;
 import io.murmuration.machine.internal.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -194,12 +198,23 @@ final class EntityColumns {
                         line.text(header.owner()),
                         type.isWholeNumber(columns.indexOf(header.owner())),
                         line.isTyped());
-        return new Item.Cell(
-                new Item.Owner(kind, entityKey),
-                table,
-                owner == null ? "" : own,
-                entity,
-                application.codec.encodeEntity(entity));
+        return new Item.Cell(new Item.Owner(kind, entityKey), table, owner == null ? "" : own, entity, stored(entity));
+    }
+
+    /** Each fold that puts an oversized row back would fail. */
+    private Encoded stored(Object value) {
+        Encoded stored = application.codec.encodeEntity(value);
+        int bytes = owner == null ? 0 : Row.valueOf(stored).length;
+        if (bytes > EntityRows.ROW_BYTES_MAX) {
+            throw new BadField(
+                    "",
+                    String.format(
+                            Locale.ROOT,
+                            "The row has %,d bytes, and the limit is %,d. Shorten it, or split it into several.",
+                            bytes,
+                            EntityRows.ROW_BYTES_MAX));
+        }
+        return stored;
     }
 
     private static void requireOthersEmpty(Header header, EntityFields type, List<String> names, Line line) {

@@ -98,6 +98,18 @@ final class SeveralFilesTest extends DataFiles {
     }
 
     @Test
+    void aRowThatNoFoldCouldPutIsRefused() throws IOException {
+        String goods = "goods=" + file("id,name\ntea," + "t".repeat(140_000) + "\n");
+        String header = "id,product,type,words\nr,tea,Words,";
+        String large = file(header + "\u00e9".repeat(66_000) + "\n");
+
+        assertThat(build(goods, "reviews=" + file(header + "w".repeat(130_000) + "\n")))
+                .exists();
+        assertThatThrownBy(() -> build(goods, "reviews=" + large))
+                .hasMessageContainingAll(large + ", line 2", "the limit is 131,072");
+    }
+
+    @Test
     void aFileWithoutItsTablesNameIsToldOfTheTables() throws IOException {
         String orders = file("id,customer_id,cents\n7,1,5\n");
         assertThatThrownBy(() -> read("", orders)).hasMessageContainingAll("reviews]", "NAME=" + orders);

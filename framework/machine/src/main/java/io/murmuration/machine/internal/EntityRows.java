@@ -34,11 +34,13 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class EntityRows implements Rows {
+    /** The stored size of the largest row that a fold may put. */
+    public static final int ROW_BYTES_MAX = 128 << 10;
+
     private static final int READS_MAX = 10_000;
     private static final int WRITES_MAX = 1_000;
     private static final int FOUND_MAX = 16;
     private static final int BYTES_MAX = 4 << 20;
-    private static final int ROW_BYTES_MAX = 128 << 10;
     private static final String HIDDEN_GENERATION = "-1";
 
     final Kinds kinds;
