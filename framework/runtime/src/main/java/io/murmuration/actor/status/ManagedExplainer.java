@@ -118,7 +118,9 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
     List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
         LogView.Leading leading = log.leading();
-        if (view.clocks().aheadMillis() > LogTime.AHEAD_MILLIS_REPORTED) {
+        if (view.clocks().leadMillis() > LogTime.AHEAD_MILLIS_REPORTED) {
+            findings.add(new Finding(Kind.CLOCK_WAS_AHEAD, null, clocksDiffer()));
+        } else if (view.clocks().aheadMillis() > LogTime.AHEAD_MILLIS_REPORTED) {
             findings.add(new Finding(Kind.CLOCK_WAS_AHEAD, null, clockWasAhead()));
         }
         if (log.members().featureLevel() < FeatureLevel.MANAGED_STATE) {
@@ -329,6 +331,13 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
     private String awaiting() {
         return "Timers wait for " + Printable.of(causes(), TEXT_CHARS_MAX) + ". They fire by themselves when that is"
                 + " available. The log of the leader, " + leader + ", has the details.";
+    }
+
+    private String clocksDiffer() {
+        return "The time of the latest entry is " + days(view.clocks().leadMillis())
+                + " ahead of this node's clock. Check the clocks of this node and of the leader, " + leader
+                + ", and correct the wrong one. While a leader's clock is ahead, folds see a wrong Meta#clock, and"
+                + " timers with a wall-clock time fire early.";
     }
 
     private String clockWasAhead() {

@@ -105,17 +105,24 @@ final class ManagedExplainerTest {
 
     @Test
     void reportsATimeThatIsMoreThanAMinuteAheadOfTheClock() {
-        clocks = new ManagedView.Clocks(60_000, 0);
+        clocks = new ManagedView.Clocks(60_000, 0, 60_000);
         assertThat(explained().findings()).isEmpty();
 
-        clocks = new ManagedView.Clocks(365 * 24 * HOUR, 0);
+        clocks = new ManagedView.Clocks(365 * 24 * HOUR, 0, 0);
         assertThat(only(Kind.CLOCK_WAS_AHEAD)).contains("365 days ahead", "Meta#clock", "import --reset-time");
+    }
+
+    @Test
+    void reportsALeadersClockWhileItIsStillAhead() {
+        clocks = new ManagedView.Clocks(0, 0, 365 * 24 * HOUR);
+
+        assertThat(only(Kind.CLOCK_WAS_AHEAD)).contains("365 days ahead of this node's clock", "fire early");
     }
 
     @Test
     void timersThatAreImplausiblyLateAreNotCalledOverdue() {
         overdueMillis = 365 * 24 * HOUR;
-        clocks = new ManagedView.Clocks(0, 1_893_456_000_000L);
+        clocks = new ManagedView.Clocks(0, 1_893_456_000_000L, 0);
 
         assertThat(only(Kind.TIMERS_TOO_LATE)).contains("late by 365 days", "2030-01-01T00:00:00Z", "release timers");
     }

@@ -69,7 +69,7 @@ final class ClockTimersTest {
         group.millis = Scripted.START + DAY - 10_000;
         leader.after(10_000);
         assertThat(group.machine.state()).containsExactly("set", "tomorrow");
-        assertThat(leader.view().clocks()).isEqualTo(new ManagedView.Clocks(364 * DAY, 0));
+        assertThat(leader.view().clocks()).isEqualTo(new ManagedView.Clocks(364 * DAY, 0, 0));
     }
 
     @Test
@@ -145,6 +145,14 @@ final class ClockTimersTest {
         leader.after(HOUR);
 
         assertThat(leader.view().clocks()).isEqualTo(ManagedView.Clocks.FINE);
+    }
+
+    @Test
+    void aMemberWithTheRightClockNoticesALeadersThatIsAheadButNotAnIdleTime() {
+        restartAt(365 * DAY);
+
+        assertThat(leader.tasks.view(0, Scripted.START).clocks().leadMillis()).isEqualTo(365 * DAY);
+        assertThat(leader.tasks.view(0, Scripted.START + 999 * DAY).clocks()).isEqualTo(ManagedView.Clocks.FINE);
     }
 
     @Test

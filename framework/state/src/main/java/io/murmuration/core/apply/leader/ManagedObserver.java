@@ -169,7 +169,8 @@ final class ManagedObserver {
                 new ManagedView.Clocks(
                         Math.max(
                                 0, state.time().millis() - Math.max(state.time().clockMillis(), wallClock)),
-                        tooLate ? time.clockMillis() : 0));
+                        tooLate ? time.clockMillis() : 0,
+                        Math.max(0, state.time().clockMillis() - Math.max(0, wallClock))));
     }
 
     private static long overdue(ManagedState.@Nullable Timer timer, LogTime now) {

@@ -81,9 +81,11 @@ public record ManagedView(
      * @param aheadMillis by how much the log's time is ahead of both the clock of its last entry and that of this node
      * @param tooLateAtMillis this node's clock, if it would fire no timer with a wall-clock time because the earliest
      *     is implausibly late; otherwise 0
+     * @param leadMillis by how much the clock of the last entry is ahead of this node's. The age of an entry only
+     *     lessens that, so one of the two clocks is or was wrong by at least as much
      */
-    public record Clocks(long aheadMillis, long tooLateAtMillis) {
-        public static final Clocks FINE = new Clocks(0, 0);
+    public record Clocks(long aheadMillis, long tooLateAtMillis, long leadMillis) {
+        public static final Clocks FINE = new Clocks(0, 0, 0);
     }
 
     /** {@return what this node does not start} */
