@@ -111,6 +111,12 @@ final class SendIT {
     }
 
     @Test
+    void aShardInPlaceOfItsServiceIsExplained() {
+        assertThat(nodes.run("n1", "top --group crm-0-of-3-p2f").exits(2).err())
+                .contains("crm", "a whole service, not one shard");
+    }
+
+    @Test
     void aRunKeepsTheInputThatItBeganWith() throws IOException {
         send("Call", "kept", calls("a/kept", 1)).exits(0);
 

@@ -45,7 +45,8 @@ public abstract class StoreCommand extends RemoteCommand {
             if (name == null || !names.contains(name) || !isGroupName(name)) {
                 throw CommandException.unusable(
                         node.url() + " runs " + names.stream().limit(10).toList()
-                                + ". Choose one of them with --service or --group, or ask another node.");
+                                + ". Choose one of them with --service or --group, or ask another node."
+                                + (group().isPresent() ? " This command takes a whole service, not one shard." : ""));
             }
             return new Store(node, name);
         });
