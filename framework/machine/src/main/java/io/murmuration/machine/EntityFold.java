@@ -132,17 +132,16 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
                 String reason = aborted.reason();
                 if (hasHandledRejection()) {
                     throw HandledRejections.refusal(FoldWarnings.nameOf(command), key, reason);
-                } else if (result.reason() != null && returnsChanges(given)) {
+                } else if (result.reason() != null && asksToKeep()) {
                     throw HandledRejections.refusalOfOwn(FoldWarnings.nameOf(command), key, reason);
                 }
             }
         }
 
-        /** Whether the fold has returned anything that a rejection without calls would keep. */
-        private boolean returnsChanges(E given) {
+        /** A changed entity alone does not count, because a fold may rely on its rejection to undo that. */
+        private boolean asksToKeep() {
             return !result().actions().isEmpty()
-                    || (rows.onRejection() == OnRejection.KEEP && (rows.hasPut() || rows.hasChanges()))
-                    || !state.table().isUnchanged(given, result().state());
+                    || (rows.onRejection() == OnRejection.KEEP && (rows.hasPut() || rows.hasChanges()));
         }
 
         /** Whether the fold has accepted its command, although it or a called fold has read a rejection. */

@@ -26,7 +26,7 @@ final class CallMutants {
                         .patch("machine/Answer.java", "UnreadAnswers.remove(this);", "")
                         .caughtByUnitTest(KEPT + "aCalledFoldThatGoesOnKeepsTheWorkUnlessItsCallWasTried"),
                 Mutant.of("own rejection after a call is final", SOURCE, "a subscription ends")
-                        .patch("machine/EntityFold.java", "&& returnsChanges(given)", "&& false")
+                        .patch("machine/EntityFold.java", "&& asksToKeep()", "&& false")
                         .caughtByUnitTest(KEPT + "workIsKeptIfItsFoldRejectsAfterACallAndReturnsSomething"),
                 Mutant.of("called fold handles a rejection unnoticed", SOURCE, "a subscription ends")
                         .patch("machine/EntityFold.java", "caller.handledByCalled();", "")

@@ -95,7 +95,6 @@ final class HandledRejectionsTest {
 
     @Test
     void workIsKeptIfItsFoldRejectsAfterACallAndReturnsSomething() {
-        assertKept("try b/c, add 1, reject > reject");
         assertKept("try b/c, send a, reject > reject");
         assertKept("call b/c, timer again 5000, reject > add 1");
         assertKept("keep, put row, try b/c, reject > reject");
@@ -131,7 +130,8 @@ final class HandledRejectionsTest {
     void otherRejectionsAreFinal(boolean sharded) {
         LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
         runWithoutCaller(leader, "add 1, call-unread b/c > reject");
-        runWithoutCaller(leader, "call b/c, reject > reject");
+        runWithoutCaller(leader, "add 1, call b/c, reject > reject");
+        runWithoutCaller(leader, "try b/c, add 1, reject > reject");
         runWithoutCaller(leader, "put row, call b/c, reject > add 1");
         leader.run("a", "request b > " + HANDLES);
         leader.run("b", HANDLES);

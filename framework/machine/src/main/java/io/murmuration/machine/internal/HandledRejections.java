@@ -3,7 +3,7 @@ package io.murmuration.machine.internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the command of a fold that has read the rejection of {@code Rows.call} and gone on, or that returns changes
+ * Keeps the command of a fold that has read the rejection of {@code Rows.call} and gone on, or that returns actions
  * with its own rejection after a call. Its author expects the result to be stored, but the rejection discards it, and
  * without a caller nobody would learn of that.
  */
@@ -26,11 +26,11 @@ public final class HandledRejections {
         return Refusals.of(message, new Handled(message));
     }
 
-    /** Fails the dry run of a fold that returns changes with its own rejection. */
+    /** Fails the dry run of a fold that returns rows or actions with its own rejection. */
     public static RuntimeException refusalOfOwn(String command, String entity, @Nullable String reason) {
-        String message = "The fold of " + command + " rejected its command after a call, which discards the entity,"
+        String message = "The fold of " + command + " rejected its command after a call, which discards the"
                 + " rows and actions that it returned. To keep them, use Rows.tryCall and accept the command. Otherwise"
-                + " reject it with the entity that the fold received. Its entity is " + entity
+                + " reject it without them. Its entity is " + entity
                 + ", and the rejection was: " + reason;
         return Refusals.of(message, new Handled(message));
     }
