@@ -52,6 +52,8 @@ class CodecJsonTest {
             Optional<Map<Byte, String>> byByte,
             Optional<Map<Float, String>> byFloat,
             Optional<Map<LocalDate, String>> byDay,
+            Optional<Map<UUID, String>> byId,
+            Optional<Map<Date, String>> byDate,
             Optional<Set<String>> names,
             Optional<List<JsonNode>> tree,
             @JsonFormat(shape = JsonFormat.Shape.NUMBER) Optional<Date> millis,
@@ -130,6 +132,9 @@ class CodecJsonTest {
             'byByte':{'200':'a'}|not in the range
             'byFloat':{'16777217':'a'}|more digits
             'byDay':{'':'a'}|not a valid key
+            'byId':{'0a1b2c3d-0000-4000-8000-00000000002':'a'}|is not a UUID
+            'byDate':{'2030-02-31':'a'}|not a valid time
+            'byDate':{'1700000000':'a'}|without a unit
             'names':['a','a']|equal elements
             'note':'a','remark':'b'|aliases of one component
             """)
@@ -143,6 +148,9 @@ class CodecJsonTest {
                 "'ids':['0a1b2c3d-0000-4000-8000-00000000002a']",
                 "'letters':[' ','5']",
                 "'dates':['2030-01-31T12:00:00.123+00:00']",
+                "'dates':['1500-02-29T00:00:00.000+00:00','+0000-01-01T00:00:00.000+00:00']",
+                "'byId':{'0a1b2c3d-0000-4000-8000-00000000002a':'a'}",
+                "'byDate':{'2030-01-31T12:00:00.123+00:00':'a'}",
                 "'zone':'GMT'",
                 "'real':-0.0",
                 "'smalls':[0.1,'NaN',1.4E-45]",

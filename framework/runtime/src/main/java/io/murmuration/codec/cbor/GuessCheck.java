@@ -11,6 +11,8 @@ import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import io.murmuration.codec.json.BadValue;
 import io.murmuration.codec.json.TimeInput;
 import java.io.IOException;
+import java.text.DateFormat;
+import java.text.ParseException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GuessCheck extends DelegatingDeserializer {
     private static final long serialVersionUID = 1L;
-    private static final Pattern DIGITS = Pattern.compile("-?\\d+");
+    private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?([eE][+-]?\\d+)?");
     private static final Pattern DAY = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
     private static final Pattern CLOCK = Pattern.compile("\\d\\d:\\d\\d:\\d\\d");
 
@@ -76,15 +78,13 @@ final class GuessCheck extends DelegatingDeserializer {
         String text = in.hasToken(JsonToken.VALUE_STRING) || in.currentToken().isNumeric()
                 ? in.getText().strip()
                 : "";
-        boolean isDate = Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type);
-        if (isDate && !hasOwnFormat && CborTags.current(in) != CborTags.TIMESTAMP) {
-            Instant exact = instantOf(text, in);
+        if (isDate(type) && !hasOwnFormat && CborTags.current(in) != CborTags.TIMESTAMP) {
+            Instant exact = instantOf(text, in, context);
             // Jackson would keep only the milliseconds.
             if (exact != null && type.getName().equals(TaggedValues.TIMESTAMP)) {
                 return TaggedValues.Timestamps.of(exact);
-            } else if (exact != null && exact.getNano() % 1_000_000 != 0) {
-                throw JsonScalars.refusal(in, text, "is more precise than its type. Round it to milliseconds.");
             }
+            requireMillis(exact, text, in);
         }
         Object value = present(super.deserialize(in, context), in);
         if (value instanceof TimeZone zone && zone.getID().equals("GMT") && !text.equals("GMT")) {
@@ -95,9 +95,31 @@ final class GuessCheck extends DelegatingDeserializer {
         return value;
     }
 
-    /** Checks the text of a date, and returns null unless it has both a day and a time. */
-    private static @Nullable Instant instantOf(String text, JsonParser in) throws JsonMappingException {
-        if (in.currentToken().isNumeric() || DIGITS.matcher(text).matches()) {
+    /** Checks a map key that Jackson has read. It would fill up the groups of a truncated UUID with zeros. */
+    static void checkKey(Object key, String text, boolean datesAreNumbers, DeserializationContext context)
+            throws JsonMappingException {
+        JsonParser in = context.getParser();
+        if (key instanceof UUID && !key.toString().equalsIgnoreCase(text)) {
+            throw JsonScalars.refusal(in, text, "is not a UUID.");
+        } else if (isDate(key.getClass()) && !datesAreNumbers) {
+            requireMillis(instantOf(text.strip(), in, context), text, in);
+        }
+    }
+
+    private static boolean isDate(Class<?> type) {
+        return Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type);
+    }
+
+    private static void requireMillis(@Nullable Instant exact, String text, JsonParser in) throws JsonMappingException {
+        if (exact != null && exact.getNano() % 1_000_000 != 0) {
+            throw JsonScalars.refusal(in, text, "is more precise than its type. Round it to milliseconds.");
+        }
+    }
+
+    /** Checks the text of a date, and returns null unless it has both a day and a time in ISO 8601. */
+    private static @Nullable Instant instantOf(String text, JsonParser in, DeserializationContext context)
+            throws JsonMappingException {
+        if (NUMBER.matcher(text).matches()) {
             throw JsonScalars.refusal(in, text, "is a number without a unit. Write the time in ISO 8601.");
         }
         try {
@@ -110,7 +132,21 @@ final class GuessCheck extends DelegatingDeserializer {
         } catch (BadValue invalid) {
             throw JsonScalars.refusal(in, text, invalid.getMessage());
         } catch (DateTimeException invalid) {
+            if (isAsWritten(text, context)) {
+                return null;
+            }
             throw JsonScalars.refusal(in, text, "is not a valid time.");
+        }
+    }
+
+    /** Unlike java.time, Jackson writes Julian leap days, and the year before 1 with a sign. Exports have those. */
+    private static boolean isAsWritten(String text, DeserializationContext context) {
+        DateFormat format = (DateFormat) context.getConfig().getDateFormat().clone();
+        try {
+            String written = format.format(format.parse(text));
+            return written.equals(text) || written.startsWith(text + "T");
+        } catch (ParseException | IllegalArgumentException invalid) {
+            return false;
         }
     }
 }

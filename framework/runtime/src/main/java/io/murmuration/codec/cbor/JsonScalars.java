@@ -56,6 +56,7 @@ public final class JsonScalars extends BeanDeserializerModifier {
     private static final int QUOTED_MAX = 60;
 
     private final boolean datesAreNumbers;
+    private final boolean dateKeysAreNumbers;
 
     private record Parser(String example, Function<String, Object> function) {}
 
@@ -88,8 +89,9 @@ public final class JsonScalars extends BeanDeserializerModifier {
         add(Duration.class, "PT30S", Duration::parse);
     }
 
-    private JsonScalars(boolean datesAreNumbers) {
-        this.datesAreNumbers = datesAreNumbers;
+    private JsonScalars(SerializationConfig writing) {
+        this.datesAreNumbers = writing.isEnabled(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
+        this.dateKeysAreNumbers = writing.isEnabled(SerializationFeature.WRITE_DATE_KEYS_AS_TIMESTAMPS);
     }
 
     private static void add(Class<?> type, String example, Function<String, Object> function) {
@@ -121,9 +123,7 @@ public final class JsonScalars extends BeanDeserializerModifier {
 
     /** Must be registered before {@link TaggedEncodingModule}. {@code writing} tells how the values are written. */
     public static SimpleModule module(SerializationConfig writing) {
-        return new SimpleModule("murmuration-json")
-                .setDeserializerModifier(
-                        new JsonScalars(writing.isEnabled(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)));
+        return new SimpleModule("murmuration-json").setDeserializerModifier(new JsonScalars(writing));
     }
 
     private static Class<?> boxed(Class<?> type) {
@@ -145,7 +145,7 @@ public final class JsonScalars extends BeanDeserializerModifier {
         return found instanceof ScalarReader || isScalar ? new GuessCheck(standard, type, datesAreNumbers) : found;
     }
 
-    /** Jackson would round a numeric key, wrap it around, or read an empty one as null. */
+    /** Jackson would round a numeric key, wrap it around, guess a date, or read an empty one as null. */
     @Override
     public KeyDeserializer modifyKeyDeserializer(
             DeserializationConfig config, JavaType type, KeyDeserializer standard) {
@@ -161,6 +161,8 @@ public final class JsonScalars extends BeanDeserializerModifier {
                         : standard.deserializeKey(text, context);
                 if (key == null) {
                     throw refusal(context.getParser(), text, "is not a valid key.");
+                } else if (TaggedValues.isJacksons(standard)) {
+                    GuessCheck.checkKey(key, text, dateKeysAreNumbers, context);
                 }
                 return key;
             }
