@@ -473,8 +473,8 @@ final class SqlIT {
     void saysWhatIsWrongBeforeItCopiesAnything() throws IOException {
         Path precious = Files.writeString(root.resolve("precious"), "x");
 
-        assertThat(nodes.run("n1", "sql", "selct 1 frm x y").exits(2).err())
-                .contains("syntax error")
+        assertThat(nodes.run("n1", "sql", "select ) from x").exits(2).err())
+                .contains("syntax error", "at character 8 of the query")
                 .doesNotContain("Taking a backup");
         assertThat(nodes.run("n1", "sql --save", precious).exits(2).err()).contains("not a saved copy");
         assertThat(CommandRun.of("sql", copy, "select 1", "--driver", precious)

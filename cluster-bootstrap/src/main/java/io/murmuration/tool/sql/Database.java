@@ -72,8 +72,10 @@ public record Database(Driver driver, Path file, Path scratch, String memory) {
         try (java.sql.Connection connection = driver.connect("jdbc:duckdb:", new Properties())) {
             JsonNode parsed = parse(connection, query);
             if (parsed.path("error_type").asText().equals("parser")) {
+                int position = parsed.path("position").asInt(-1);
                 throw new SQLException(
-                        "Parser Error: " + parsed.path("error_message").asText());
+                        "Parser Error: " + parsed.path("error_message").asText()
+                                + (position < 0 ? "" : ", at character " + (position + 1) + " of the query"));
             }
             return parsed.path("error").asBoolean()
                     || query.toLowerCase(Locale.ROOT).contains("_value")
