@@ -240,6 +240,7 @@ final class SendIT {
         CommandRun dry = send("Call", "dry", "contact,expected\na/dry,0\nb/dry,7\n", "--dry-run")
                 .exits(1);
 
+        assertThat(dry.out()).contains("Dry run of 2 lines, which changed nothing: ");
         assertThat(dry.err()).contains("Line 3 would be rejected: It has 0 calls.");
         assertThat(outcomesOf("dry")).hasSize(2).first().asString().contains("\"applied\"", "\"reply\":1");
         assertThat(show("a/dry")).isEqualTo(Contacts.NONE);

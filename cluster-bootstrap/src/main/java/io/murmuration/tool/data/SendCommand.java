@@ -292,9 +292,11 @@ public final class SendCommand extends StoreCommand {
         long applied = run.count("applied");
         long unknown = run.count("unknown");
         long unsent = total - applied - run.count("rejected") - unknown;
+        String lines = String.format(Locale.ROOT, "%,d lines", total);
         output.line(
-                "%s%,d lines: %,d applied, %,d rejected, %,d unknown, %,d not applied. The outcomes are in %s.",
-                dryRun ? "Dry run of " : "", total, applied, run.count("rejected"), unknown, unsent, shown);
+                "%s: %,d applied, %,d rejected, %,d unknown, %,d not applied. The outcomes are in %s.",
+                dryRun ? "Dry run of " + lines + ", which changed nothing" : lines,
+                applied, run.count("rejected"), unknown, unsent, shown);
         if (stop != null) {
             output.line("%s", stop);
         } else if (unknown > 0) {
