@@ -195,7 +195,9 @@ final class HoldIT {
                         nodes.admin(0, "timers --service shop").split("waits for the end of the hold", -1).length == 3);
         assertThat(nodes.admin(1, "explain --group " + definition.groupName(0)))
                 .contains("murmuration release timers effects projections --confirm");
-        assertThat(nodes.admin(0, "effects --service shop")).contains("This group holds");
+        assertThat(nodes.admin(0, "effects --service shop"))
+                .containsOnlyOnce("This group holds")
+                .contains("This shard has a hold too.");
         assertThat(join(shop.query(new Show(bob), LONG))).isEmpty();
 
         assertThat(nodes.admin(0, "release timers --confirm shop")).contains("still holds its effects, projections");

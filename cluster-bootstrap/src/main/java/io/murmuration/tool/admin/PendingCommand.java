@@ -57,6 +57,9 @@ abstract class PendingCommand<T> extends ServiceCommand {
     private final Class<T> type;
     private final String headings;
 
+    /** Whether an earlier shard's list has said what a hold is and how to end it. */
+    private boolean holdExplained;
+
     PendingCommand(String noun, Class<T> type, String headings) {
         this.noun = noun;
         this.type = type;
@@ -169,7 +172,8 @@ abstract class PendingCommand<T> extends ServiceCommand {
                 page.items().size(), page.total(), noun, target.group(), node, page.index());
         remark(page);
         if (page.hold() != null) {
-            output.line("%s", page.hold());
+            output.line("%s", holdExplained ? "This shard has a hold too." : page.hold());
+            holdExplained = true;
         }
         if (page.next() != null) {
             String shard = service == null ? "" : "--group " + target.group() + " ";
