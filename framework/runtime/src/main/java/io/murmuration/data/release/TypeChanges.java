@@ -239,8 +239,8 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
             } else if (old == null && mayBeAbsent(now)) {
                 report.add(
                         SAFE,
-                        change + " Folds may use it at once, but a caller can send or receive it only if it has it"
-                                + " too.");
+                        change + " Folds may use it at once. A Java client needs this release to send or receive a"
+                                + " value that uses it.");
                 report.endsRollbackOnceUsed(name + " in " + type);
             } else if (now == null && mayBeAbsent(old)) {
                 report.addReversible(STEP, change + RETIRE);
