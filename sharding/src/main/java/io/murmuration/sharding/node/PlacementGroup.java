@@ -171,13 +171,14 @@ final class PlacementGroup {
             String message = failure == null ? "" : Failures.message(failure);
             log.atLevel(outcome == Outcome.DONE && move.kind() == Placement.MoveKind.LEADER ? Level.DEBUG : Level.INFO)
                     .log(
-                            "[{}/{}] requested a move group={} kind={} from={} to={} outcome={} {}",
+                            "[{}/{}] requested a move group={} kind={} from={} to={} voters={} outcome={} {}",
                             definition.placementGroup(),
                             settings.node(),
                             name(effect.shard()),
                             move.kind(),
-                            move.from(),
-                            move.to(),
+                            Objects.requireNonNullElse(move.from(), "-"),
+                            Objects.requireNonNullElse(move.to(), "-"),
+                            move.voters(),
                             outcome,
                             message);
             return new MoveRequested(effect.shard(), move.id(), outcome, message);
