@@ -8,6 +8,7 @@ final class StallMutants {
     private static final String TRANSFER = "core/election/TransferCoordinator.java";
 
     private static final String FULL_LOG = "io.murmuration.testkit.sim.flow.FailingSnapshotsTest#";
+    private static final String SLOW = "io.murmuration.testkit.sim.load.SlowLeaderTest#";
     private static final String STARVED = "io.murmuration.actor.driver.StarvedElectionTest#";
 
     private StallMutants() {}
@@ -20,6 +21,12 @@ final class StallMutants {
                 Mutant.of("full logs pass the leadership on", "stalls", "the leadership never settles")
                         .patch(TRANSFER, "state.markUnfit(state, \"its log stayed full\", now);", "")
                         .caughtByUnitTest(FULL_LOG + "leadersWhoseLogsAreAllFullGiveWayRarely"),
+                Mutant.of("costly folds keep their leader", "stalls", "one slow node refuses most commands")
+                        .patch(TRANSFER, "leaveCostlyFolds(costly.intervalNanos(), now);", "")
+                        .caughtByUnitTest(SLOW + "aLeaderThatHasBecomeSlowGivesWay"),
+                Mutant.of("costly work passes the leadership on", "stalls", "the leadership never settles")
+                        .patch(TRANSFER, "state.trial.isFutile(now) || ", "")
+                        .caughtByUnitTest(SLOW + "workThatIsSlowEverywhereMakesEachNodeGiveWayAtMostOnce"),
                 Mutant.of("stalled disk not detected", "stalls", "a leader that cannot write stays leader")
                         .patch(DETECTOR, "return disk.lasts(STALL_TIMEOUTS, now);", "return false;")
                         .withFaults("STALLED_DISK")

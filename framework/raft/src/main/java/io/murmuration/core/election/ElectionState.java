@@ -67,6 +67,7 @@ final class ElectionState {
     Fitness fitness = new Fitness();
     final SlowLeaders longSteps = new SlowLeaders();
     final SlowLeaders slowFolds = new SlowLeaders();
+    final SuccessorTrial trial;
     /** Whether the stall that made this replica give way has yet to end. */
     boolean stalledAsLeader;
 
@@ -81,6 +82,7 @@ final class ElectionState {
         this.ballots = new TermAndVote(recovered);
         this.timer = new ElectionTimer(timeout, random);
         this.stalls = new StallDetector(timeout);
+        this.trial = new SuccessorTrial(timeout);
         this.quorumGaps = new LostTime(timeout / 2);
         this.reportedTerm = recovered.term();
     }
@@ -216,6 +218,9 @@ final class ElectionState {
     }
 
     void probeHealth(long now) {
+        if (trial.fails(term(), stalls.commit(), now)) {
+            fitness.withdraw(trial);
+        }
         if (stalledAsLeader) {
             fitness.stillStalled(now);
             stalledAsLeader = !stalls.healthy(now);

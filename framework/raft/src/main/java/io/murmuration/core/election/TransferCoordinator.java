@@ -179,6 +179,8 @@ final class TransferCoordinator {
             yielding = known.voters();
         } else if (step instanceof HandOverStep.LogStaysFull) {
             leaveFullLog(now);
+        } else if (step instanceof HandOverStep.FoldsStayCostly costly) {
+            leaveCostlyFolds(costly.intervalNanos(), now);
         } else if (step instanceof HandOverStep.GivenUp && successor != null) {
             failed();
         }
@@ -357,6 +359,21 @@ final class TransferCoordinator {
             state.warn("This node refuses all commands, because its log is full and no snapshot has made room. Check"
                     + " why its snapshots fail or are slow. " + whoTakesOver(fit));
             state.markUnfit(state, "its log stayed full", now);
+            giveWay(fit, now);
+        }
+    }
+
+    /** A node whose own timers are late is short of CPU, which says nothing about its folds. */
+    private void leaveCostlyFolds(long interval, long now) {
+        if (state.trial.isFutile(now) || state.slowFolds.isGroupsWork(now) || state.allowance > 0) {
+            return;
+        }
+        Peer fit = fitVoter(now);
+        if (fit != null && successor == null && now - retryAt >= 0) {
+            state.warn("This node refuses commands, and its folds take far longer than they used to. Check its CPU and"
+                    + " disk, and whether the commands have changed. " + whoTakesOver(fit));
+            state.markUnfit(state.trial, "its folds became slow", now);
+            state.trial.begin(state.term(), state.stalls.commit(), interval, now);
             giveWay(fit, now);
         }
     }

@@ -110,6 +110,7 @@ final class Leader {
         this.term = term;
         this.noOp = state.tail().lastIndex() + 1;
         this.deadlines = new DeadlineCheck(state, proposals);
+        state.foldCost().leads(noOp, at.nanos());
         this.epoch = Epoch.begin(state.self(), term, state.tail().last(), at.nanos(), at.millis());
         this.replication = new Replication(state, epoch, at.nanos());
         this.settings = new SettingsCheck(state, term);
@@ -533,6 +534,10 @@ final class Leader {
 
     /** The Machine has applied more entries, and has spent this time on folds. */
     void folded(long busyNanos, long now) {
+        long interval = state.foldCost().applied(state.applied(), busyNanos, deadlines.sinceRefusal(now), now);
+        if (interval > 0) {
+            state.emit(new Effect.HandOver(term, new HandOverStep.FoldsStayCostly(interval)));
+        }
         if (gate.folded(busyNanos, now)) {
             flush(now);
         }

@@ -32,6 +32,7 @@ final class LogState {
     private final ApplyTurn applyTurn = new ApplyTurn(this);
     private final CompactedPrefix prefix;
     private final FoldedEntries folded;
+    private final FoldCost foldCost;
     private final Members founded;
     private final long replaysUntil;
     private Set<String> announcement;
@@ -62,6 +63,7 @@ final class LogState {
     LogState(Peer self, LogSettings settings, Recovered recovered) {
         this.self = self;
         this.settings = settings;
+        this.foldCost = new FoldCost(settings.timeoutNanos());
         this.tail = new LogTail(recovered.base(), recovered.evicted(), recovered.entries(), settings.recentBytes());
         this.durability = new DurabilityTracker(tail.last());
         this.members = new ConfigurationHistory(
@@ -118,6 +120,10 @@ final class LogState {
 
     DiskPressure disk() {
         return disk;
+    }
+
+    FoldCost foldCost() {
+        return foldCost;
     }
 
     LogLimits limits() {

@@ -67,6 +67,13 @@ public sealed interface HandOverStep {
     /** From Log, and repeated while it holds: it has long refused all commands, because no snapshot has made room. */
     record LogStaysFull() implements HandOverStep {}
 
+    /**
+     * From Log, and repeated while it holds: it has long refused callers while its folds cost far more than usual.
+     *
+     * @param intervalNanos the time between two applied entries meanwhile
+     */
+    record FoldsStayCostly(long intervalNanos) implements HandOverStep {}
+
     /** From Log: the transfer is abandoned. This node remains leader and accepts proposals again. */
     record GivenUp() implements HandOverStep {}
 }

@@ -350,6 +350,41 @@ final class FitToLeadTest {
         assertThat(chosen()).hasSize(4);
     }
 
+    @Test
+    void aStarvedLeaderDoesNotBlameItselfForCostlyFolds() {
+        beats.pass(T, applied(9), N3_FIT);
+        leader.election.extendTimeouts(T.toNanos() / 2);
+        assertThat(foldsStayCostly()).isEmpty();
+
+        leader.election.extendTimeouts(0);
+        assertThat(foldsStayCostly()).contains(new Effect.HandOver(1, new Chosen(N3)));
+    }
+
+    @Test
+    void costlyFoldsMoveTheLeadershipOnlyToAFitVoter() {
+        beats.pass(T, applied(9), N2_UNFIT, N3_UNFIT);
+
+        assertThat(foldsStayCostly()).isEmpty();
+        assertThat(node.isFit(leader.now)).isTrue();
+    }
+
+    @Test
+    void aNodeWithCostlyFoldsIsFitAgainIfItsSuccessorCommitsNoFaster() {
+        beats.pass(T, applied(9), N3_FIT);
+        foldsStayCostly();
+        assertThat(node.isFit(leader.now)).isFalse();
+
+        for (int round = 1; round < 44; round++) {
+            leader.passes(T.dividedBy(2));
+            leader.receivesAndSettles(N3, new Heartbeat(2, round));
+        }
+        assertThat(node.isFit(leader.now)).isTrue();
+    }
+
+    private List<Effect> foldsStayCostly() {
+        return leader.election.handOver(1, new HandOverStep.FoldsStayCostly(T.toNanos()), leader.now);
+    }
+
     /** Follows a slow leader, succeeds it, and leads for some time. */
     private void leadsAfter(Slowness slow, Duration time) {
         leader.receivesAndSettles(N2, new Heartbeat(leader.term() + 1, 1, false, slow));
