@@ -72,24 +72,24 @@ final class ErrorMessages {
 
     /** {@code RefusalCause} recognizes this text. */
     static String noDiskSpace(String group, LeaderSearch search) {
-        return "The command was not applied, because group " + group + " has no disk space for its log (last refusal: "
-                + refusal(search) + "). Free or enlarge the data volumes of the members that report DISK_FULL.";
+        return "The command was not applied, because group " + group + " has no disk space for its log"
+                + lastRefusal(search) + ". Free or enlarge the data volumes of the members that report DISK_FULL.";
     }
 
     static String logFull(String group, LeaderSearch search, Duration after) {
-        return "The command was not applied, because the log of group " + group + " is full (last refusal: "
-                + refusal(search) + "). Its snapshots fail, or they or its folds do not keep up; explain() on the"
+        return "The command was not applied, because the log of group " + group + " is full"
+                + lastRefusal(search) + ". Its snapshots fail, or they or its folds do not keep up; explain() on the"
                 + " leader tells which. Retry in " + after.toMillis() + " ms or later.";
     }
 
     static String leaderOverloaded(String group, Request request, LeaderSearch search, long now, Duration after) {
         return String.format(
                 Locale.ROOT,
-                "The leader of group %s was overloaded and did not accept the command within %,d ms (last refusal:"
-                        + " %s). The command was not applied. Retry in %,d ms or later, or reduce the load.",
+                "The leader of group %s was overloaded and did not accept the command within %,d ms%s."
+                        + " The command was not applied. Retry in %,d ms or later, or reduce the load.",
                 group,
                 millis(now - request.askedAt()),
-                refusal(search),
+                lastRefusal(search),
                 after.toMillis());
     }
 
@@ -257,6 +257,11 @@ final class ErrorMessages {
 
     private static String nodes(Set<String> asked) {
         return asked.isEmpty() ? "none" : String.join(", ", asked);
+    }
+
+    /** For a command that was refused. The search forgets that refusal when the leader answers another request. */
+    private static String lastRefusal(LeaderSearch search) {
+        return search.lastRefusal() == null ? "" : " (last refusal: " + search.lastRefusal() + ")";
     }
 
     private static String refusal(LeaderSearch search) {

@@ -446,6 +446,20 @@ class CommandTrackerTest {
         assertThat(afterRefusalsNaming(null).sentence()).contains("is full", "snapshots");
     }
 
+    @Test
+    void aRefusedCommandDoesNotClaimThatThereWasNoRefusal() {
+        Driver driver = Driver.inSession();
+        driver.ask(LONG);
+        driver.ask(millis(50));
+        List<Propose> sent = driver.allSent(Propose.class);
+        driver.refuse("n2", sent.get(1), Refusal.OVERLOADED, null, true);
+        driver.outcome("n2", sent.get(0), Driver.sequences(sent.get(0)).get(0));
+        driver.take();
+        driver.pass(millis(50));
+
+        assertThat(driver.failed().sentence()).contains("is full.").doesNotContain("none");
+    }
+
     private static Effect.Fail afterRefusalsNaming(@Nullable String leader) {
         Driver driver = Driver.inSession();
         driver.ask(millis(50));
