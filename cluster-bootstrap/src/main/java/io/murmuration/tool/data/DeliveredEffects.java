@@ -519,8 +519,8 @@ final class DeliveredEffects implements Closeable {
                 "Effects delivered after that time, until the archive ends at %s: %,d.",
                 ArchiveTimes.format(until), delivered());
         line(output, count(Origin.PENDING), "were pending, and keep their ids.");
-        line(output, count(Origin.TIMER), "came from timers, which can emit them again with NEW ids.");
-        line(output, count(Origin.INDIRECT), "came from sent commands or results of effects, which can do so too.");
+        line(output, count(Origin.TIMER), "came from timers.");
+        line(output, count(Origin.INDIRECT), "came from sent commands or results of effects.");
         line(output, count(Origin.COMMAND), "came from commands that are now undone.");
         line(output, count(Origin.UNKNOWN), "were emitted in a gap of the archive, or before a resharding.");
         if (givenUp > 0) {
