@@ -41,21 +41,21 @@ final class StartLogFilter extends Slf4jLoggingFilter {
 
     @Override
     public boolean isInfoEnabled(Class<?> logClass, String source, @Nullable LogMarker marker) {
-        return isStarting() && isNamed(marker, "pekkoReadinessCheckFailed")
+        return (isStarting() && isNamed(marker, "pekkoReadinessCheckFailed"))
                 ? isDebugEnabled(logClass, source)
                 : super.isInfoEnabled(logClass, source, marker);
     }
 
     @Override
     public boolean isWarningEnabled(Class<?> logClass, String source) {
-        return isStarting() && logClass.getName().equals(STREAMS)
+        return (isStarting() && logClass.getName().equals(STREAMS))
                 ? isDebugEnabled(logClass, source)
                 : super.isWarningEnabled(logClass, source);
     }
 
     @Override
     public boolean isWarningEnabled(Class<?> logClass, String source, @Nullable LogMarker marker) {
-        return isStarting() && isNamed(marker, "pekkoJoinFailed")
+        return (isStarting() && isNamed(marker, "pekkoJoinFailed"))
                 ? isDebugEnabled(logClass, source)
                 : super.isWarningEnabled(logClass, source, marker);
     }

@@ -15,6 +15,7 @@ import java.text.DateFormat;
 import java.text.ParseException;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.util.Calendar;
@@ -111,7 +112,7 @@ final class GuessCheck extends DelegatingDeserializer {
     }
 
     private static void requireMillis(@Nullable Instant exact, String text, JsonParser in) throws JsonMappingException {
-        if (exact != null && exact.getNano() % 1_000_000 != 0) {
+        if (exact != null && !exact.equals(exact.truncatedTo(ChronoUnit.MILLIS))) {
             throw JsonScalars.refusal(in, text, "is more precise than its type. Round it to milliseconds.");
         }
     }

@@ -514,7 +514,7 @@ final class PartitionedEffectsTest {
                 leader.ask(null, new Later(tenant, key, ""));
                 leader.pass(6);
             } else {
-                assertThat(sends(tenant, key, "") || before >= limit / 10 * 9)
+                assertThat(sends(tenant, key, "") || before >= limit * 9L / 10)
                         .isTrue();
             }
         }
