@@ -24,16 +24,6 @@ public final class DiscardedRequests {
         }
     }
 
-    /** An answer that was set aside is still awaited. The key of its timer ends with a unique id. */
-    static void discarded(ManagedState.Timer timer, Timers timers, LogTime now) {
-        String key = timer.key();
-        if (key.startsWith(ManagedState.Timer.RESULT)
-                && RequestOrAnswer.isNamedIn(timer.command().manifest())) {
-            timers.schedule(
-                    TIMER_PREFIX + key.substring(key.lastIndexOf('/') + 1), now.elapsedMillis(), timer.command());
-        }
-    }
-
     /** The command to fold for any timer. */
     static Encoded commandOf(ManagedState.Timer timer, Codec codec, LevelRules rules) {
         if (!timer.key().startsWith(TIMER_PREFIX)

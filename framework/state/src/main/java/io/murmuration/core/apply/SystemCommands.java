@@ -78,9 +78,6 @@ final class SystemCommands {
         }
         if (discard) {
             timers.cancel(timer.key());
-            if (state.rules().keepsHandledWork()) {
-                DiscardedRequests.discarded(timer, timers, now);
-            }
         } else if (timer.hold() instanceof ManagedState.SetAside) {
             timers.hold(timer, null);
             tables.outcomes.resumed(now.elapsedMillis());
