@@ -66,7 +66,9 @@ final class NodeStartIT {
             JvmNode node = cluster.node("n1", NodeMain.class, "--help").begin();
 
             assertThat(node.awaitExit(LONG)).isZero();
-            assertThat(node.output()).containsPattern("--data-dir +murmuration.data-dir").contains("--bootstrap");
+            assertThat(node.output())
+                    .containsPattern("--data-dir +murmuration.data-dir")
+                    .contains("--bootstrap");
         });
     }
 

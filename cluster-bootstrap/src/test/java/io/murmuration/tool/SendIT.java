@@ -379,9 +379,10 @@ final class SendIT {
     void aRunStopsWithASummaryIfAShardFailsOrIsRestoredMeanwhile(boolean restored) throws IOException {
         String run = "meanwhile-" + restored;
         Path file = Files.writeString(root.resolve(run + ".csv"), calls("a/" + run, 30));
-        UnaryOperator<String> change = json -> !json.contains("keyRoom") || show("a/" + run).calls() == 0
-                ? json
-                : restored ? withOneShardRestored(json) : json.replace("\"limitBytes\"", "\"error\"");
+        UnaryOperator<String> change =
+                json -> !json.contains("keyRoom") || show("a/" + run).calls() == 0
+                        ? json
+                        : restored ? withOneShardRestored(json) : json.replace("\"limitBytes\"", "\"error\"");
 
         try (EditingProxy proxy = new EditingProxy(nodes.url("n1"), change)) {
             CommandRun stopped = CommandRun.of(
@@ -435,8 +436,8 @@ final class SendIT {
     void aPartitionIsNotLookedForInAnotherShard() {
         result(crm.ask(new Credit("own/1", 5)));
         int own = Contacts.service(1).shardOf("own");
-        IntFunction<CommandRun> in = shard -> nodes.run(
-                "n1", "sql --partition own --group crm-" + shard + "-of-3-p2f", "select _key from entities");
+        IntFunction<CommandRun> in = shard ->
+                nodes.run("n1", "sql --partition own --group crm-" + shard + "-of-3-p2f", "select _key from entities");
 
         assertThat(in.apply(own).exits(0).out()).contains("own/1");
         assertThat(in.apply((own + 1) % 3).exits(2).err()).contains("is in shard " + own);

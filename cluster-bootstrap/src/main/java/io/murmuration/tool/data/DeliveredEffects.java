@@ -364,8 +364,8 @@ final class DeliveredEffects implements Closeable {
     }
 
     /**
-     * Continues the list through the intervals that follow the cut's, and returns the last one. A damaged file
-     * shortens the list, but does not fail the restore.
+     * Continues the list through the intervals that follow the cut's, and returns the last one. A damaged file shortens
+     * the list, but does not fail the restore.
      *
      * @param holdLasts whether a hold with which the archive ends is taken to be still in force
      */

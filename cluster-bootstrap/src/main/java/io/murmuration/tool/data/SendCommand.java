@@ -296,7 +296,11 @@ public final class SendCommand extends StoreCommand {
         output.line(
                 "%s: %,d applied, %,d rejected, %,d unknown, %,d not applied. The outcomes are in %s.",
                 dryRun ? "Dry run of " + lines + ", which changed nothing" : lines,
-                applied, run.count("rejected"), unknown, unsent, shown);
+                applied,
+                run.count("rejected"),
+                unknown,
+                unsent,
+                shown);
         if (stop != null) {
             output.line("%s", stop);
         } else if (unknown > 0) {

@@ -143,8 +143,8 @@ final class Sender {
         boolean sameLimits = Stream.of("millis", "limitBytes")
                 .allMatch(limit ->
                         room.path(limit).asLong() == atStart.path(limit).asLong());
-        boolean keptAll =
-                sameLimits && room.path("keptFrom").asLong() <= atStart.path("end").asLong();
+        boolean keptAll = sameLimits
+                && room.path("keptFrom").asLong() <= atStart.path("end").asLong();
         return Duration.ofMillis(
                 keptAll ? millis : Math.min(millis, room.path("oldestMillis").asLong()));
     }

@@ -156,7 +156,9 @@ final class ReleaseVerdictsTest extends DataFiles {
     @Test
     void reportsAConstructorThatChangesEventsAndKeptReplies() throws IOException {
         var exact = Entities.startingFrom(0, Ring.class, Ring::clock)
-                .on(Ring.class, (rings, ring, meta) -> Applied.of(1, new Clock(7)).publish(new Clock(7)))
+                .on(
+                        Ring.class,
+                        (rings, ring, meta) -> Applied.of(1, new Clock(7)).publish(new Clock(7)))
                 .publishing(Clock.class, Duration.ofDays(1), 1 << 20);
         var service = new FoldedService(new Application(exact.build(), LOADER, SYSTEM), layout(0), new Random(1));
         service.ask(0, "once", new Ring("hall"));

@@ -82,8 +82,8 @@ public interface Rows {
      * answer. If the called fold throws, so does this one, even if it catches the exception.
      *
      * <p>To go on after a rejection, use {@link #tryCall}. If the fold of a timer, a sent command, an answer or an
-     * effect's result reads a rejected answer of this method and still accepts its own command, that command fails
-     * and is kept for a corrected release, from feature level 8.
+     * effect's result reads a rejected answer of this method and still accepts its own command, that command fails and
+     * is kept for a corrected release, from feature level 8.
      *
      * @param command a command that was declared with {@link EntityBuilder#calling}, for an entity whose fold is not
      *     running

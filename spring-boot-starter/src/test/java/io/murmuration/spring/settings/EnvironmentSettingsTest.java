@@ -53,9 +53,7 @@ final class EnvironmentSettingsTest {
 
     private Config settingsOf(String region) throws IOException {
         ConfigurableEnvironment environment = new AbstractEnvironment() {};
-        environment
-                .getPropertySources()
-                .addLast(new MapPropertySource("file", Map.of("shop.region", region)));
+        environment.getPropertySources().addLast(new MapPropertySource("file", Map.of("shop.region", region)));
         return NodeConfig.from(read(CLUSTER).withFallback(EnvironmentSettings.digestOfOthers(environment)))
                 .withoutPath("murmuration")
                 .withoutPath("pekko");

@@ -55,8 +55,7 @@ final class RowMutants {
                         .from(2),
                 Mutant.of("small partition pays for others", SOURCE, "its newest key is dropped at once")
                         .patch("machine/internal/PartitionUsage.java", "own > total / SMALL_PARTS", "own > 0")
-                        .caughtByUnitTest(
-                                PARTITION_KEYS + "amongSmallPartitionsNoneIsNamedAndTheOldestKeyGivesTheAge"),
+                        .caughtByUnitTest(PARTITION_KEYS + "amongSmallPartitionsNoneIsNamedAndTheOldestKeyGivesTheAge"),
                 Mutant.of("evicted keys forgotten by a restart", SOURCE, "expiry meets a missing row")
                         .patch(KEYS, "counters.partitions().gapBytes()", "0")
                         .caughtByUnitTest(PARTITION_KEYS + "theOldestKeysOutlastEveryKindOfNoise"),

@@ -191,10 +191,8 @@ final class HandledRejectionsTest {
         var schema = EntityState.in(leader(false, FeatureLevel.LATEST).replica.state())
                 .schema();
 
-        assertThat(schema.keyOf(unknown.endingWait(Response.Status.ABANDONED)))
-                .isEqualTo("b");
-        assertThat(schema.keyOf(unknown.endingWait(Response.Status.DISCARDED)))
-                .isNull();
+        assertThat(schema.keyOf(unknown.endingWait(Response.Status.ABANDONED))).isEqualTo("b");
+        assertThat(schema.keyOf(unknown.endingWait(Response.Status.DISCARDED))).isNull();
     }
 
     private static List<UUID> awaited(LeaderScript leader) {

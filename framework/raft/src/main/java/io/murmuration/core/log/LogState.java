@@ -172,8 +172,8 @@ final class LogState {
      * new group is exempt from any hold, because its first command may need a level.
      */
     boolean holdsActivation() {
-        boolean unproven =
-                applied() < replaysUntil && settings.capabilities().machineVersion() > members().machineVersion();
+        boolean unproven = applied() < replaysUntil
+                && settings.capabilities().machineVersion() > members().machineVersion();
         return members().featureLevel() > FeatureLevel.BASE && (unproven || activationHeld.getAsBoolean());
     }
 

@@ -27,7 +27,6 @@ final class PeerTypeSupport {
     /** The name of a migration's version. */
     private static final Pattern VERSION = Pattern.compile("([^@]+)@([0-9]+)");
 
-
     private final Set<String> own;
     private final Set<String> announced;
     private final Set<Peer> differing = new HashSet<>();

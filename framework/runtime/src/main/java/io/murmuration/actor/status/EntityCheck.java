@@ -97,8 +97,7 @@ public record EntityCheck(
         if (own.replicas().stream().anyMatch(each -> each.group().equals(replica.group()))) {
             return own.replicas().stream().anyMatch(each -> each.group().equals(replica.group()) && serves(own, each));
         }
-        return (failsAlone(other, replica, Data.ENTITIES, all)
-                        || failsAlone(other, replica, Data.VALUES, all))
+        return (failsAlone(other, replica, Data.ENTITIES, all) || failsAlone(other, replica, Data.VALUES, all))
                 && own.replicas().stream()
                         .allMatch(each -> serves(own, each) && !failsAlone(own, each, Data.VALUES, all));
     }

@@ -76,8 +76,7 @@ public final class JsonScalars extends BeanDeserializerModifier {
         add(
                 OptionalDouble.class,
                 "9.95",
-                text -> OptionalDouble.of(
-                        exactly(text, Double::valueOf).doubleValue()));
+                text -> OptionalDouble.of(exactly(text, Double::valueOf).doubleValue()));
         add(Boolean.class, "true", CellText::truth);
         add(byte[].class, "AQI= or \\x0102", CellText::bytes);
         add(Instant.class, "2030-01-31T12:00:00Z", TimeInput::instant);

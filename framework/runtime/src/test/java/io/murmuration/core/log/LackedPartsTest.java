@@ -146,7 +146,9 @@ final class LackedPartsTest {
                 PLAIN,
                 Group.of(
                         "g",
-                        accounts().publishing(events, Duration.ofDays(1), 1 << 20).build()));
+                        accounts()
+                                .publishing(events, Duration.ofDays(1), 1 << 20)
+                                .build()));
     }
 
     @Test

@@ -209,7 +209,8 @@ final class PartitionKeysTest {
             replyBytes += IdempotencyKeys.sizeOf(key.reply());
             if (key.key().startsWith("small") && keyBytes <= limit / 2) {
                 assertThat(keys().get(key.key())).as(key.key()).isNotNull();
-                assertThat(replyBytes > limit / 2 || IdempotencyKeys.sizeOf(keys().get(key.key()).reply()) > 0)
+                assertThat(replyBytes > limit / 2
+                                || IdempotencyKeys.sizeOf(keys().get(key.key()).reply()) > 0)
                         .as("the reply of %s is kept", key.key())
                         .isTrue();
             }

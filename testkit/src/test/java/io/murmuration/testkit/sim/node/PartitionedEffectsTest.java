@@ -514,8 +514,7 @@ final class PartitionedEffectsTest {
                 leader.ask(null, new Later(tenant, key, ""));
                 leader.pass(6);
             } else {
-                assertThat(sends(tenant, key, "") || before >= limit * 9L / 10)
-                        .isTrue();
+                assertThat(sends(tenant, key, "") || before >= limit * 9L / 10).isTrue();
             }
         }
         assertThat(leader.view().effectBytes()).isBetween((long) limit, 3L * limit);

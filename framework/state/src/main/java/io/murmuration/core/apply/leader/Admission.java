@@ -233,10 +233,10 @@ final class Admission {
                     .awaiting(noRoom.awaited());
         }
         if (thrown != null && HandledRejections.isCauseOf(thrown)) {
-            String full = Origin.of(next, sent, blueprint.codec()) != Origin.EFFECT_RESULT
-                            || shares.maySetAside(next, growth)
-                    ? ""
-                    : "Too much work is set aside to add this, so retry or discard that. ";
+            String full =
+                    Origin.of(next, sent, blueprint.codec()) != Origin.EFFECT_RESULT || shares.maySetAside(next, growth)
+                            ? ""
+                            : "Too much work is set aside to add this, so retry or discard that. ";
             return new Refusal(
                     FailureCause.REJECTION_HANDLED,
                     full + Printable.of(String.valueOf(thrown.getMessage()), REASON_CHARS_MAX),

@@ -176,8 +176,8 @@ final class BacklogCheck {
     }
 
     /**
-     * The name of an effect key for which a timer with this change must be parked, or null if it may fire. Only
-     * earlier timers hold it up, so no two wait for each other.
+     * The name of an effect key for which a timer with this change must be parked, or null if it may fire. Only earlier
+     * timers hold it up, so no two wait for each other.
      */
     private @Nullable String queueFor(ManagedState.Timer timer, Change change) {
         Timers timers = state.managed().timers;

@@ -131,7 +131,8 @@ public record ListedOutcome(
                 .filter(fork -> !predecessors.supersedes(fork.group()))
                 .reduce((earlier, later) -> later)
                 .map(fork -> fork.group().equals(restoredFrom) && fork.last().index() == cut)
-                .orElseGet(() -> !predecessors.superseded() && predecessors.groups().contains(restoredFrom));
+                .orElseGet(() ->
+                        !predecessors.superseded() && predecessors.groups().contains(restoredFrom));
     }
 
     public ListedOutcome with(Certainty other) {

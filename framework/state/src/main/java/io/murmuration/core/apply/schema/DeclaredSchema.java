@@ -45,7 +45,9 @@ public final class DeclaredSchema {
                 kinds.describe(version, codec::storedName),
                 bounded(codec.typeShapes()),
                 codec.migrationVersions(),
-                feed == null ? "" : feedOf(codec.storedName(feed.type()), feed.time().toMillis(), feed.bytes()),
+                feed == null
+                        ? ""
+                        : feedOf(codec.storedName(feed.type()), feed.time().toMillis(), feed.bytes()),
                 Set.of(),
                 false,
                 TypeHistory.EMPTY.adopting(fingerprints(kinds, bareTypes(kinds, machine.options()), codec, withFacts)));
