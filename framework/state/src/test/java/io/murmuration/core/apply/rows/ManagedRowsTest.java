@@ -239,7 +239,7 @@ class ManagedRowsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 40, 2_000})
-    void theLargestPartitionLosesItsOldestKeyAndNothingIsLeftBehind(int partitions) {
+    void aLargePartitionLosesItsOldestKeyAndNothingIsLeftBehind(int partitions) {
         Random random = new Random(partitions);
         RowKeys keys = new RowKeys(rows, new Retention(400, 24_000), RowCounters.INITIAL.keys());
         Map<String, String> partitionOf = new HashMap<>();
@@ -257,14 +257,7 @@ class ManagedRowsTest {
             List<String> expected = new ArrayList<>(
                     keys.copy().stream().map(ManagedState.Key::key).toList());
             while (expected.stream().mapToInt(IdempotencyKeys::sizeOf).sum() > 12_000) {
-                Map<String, Integer> sizes = new HashMap<>();
-                expected.forEach(key -> sizes.merge(partitionOf.get(key), IdempotencyKeys.sizeOf(key), Integer::sum));
-                sizes.replaceAll((partition, bytes) -> bytes - bytes % Integer.highestOneBit(bytes / 16));
-                Integer most = Collections.max(sizes.values());
-                expected.remove(expected.stream()
-                        .filter(key -> most.equals(sizes.get(partitionOf.get(key))))
-                        .findFirst()
-                        .orElseThrow());
+                expected.remove(nextToEvict(expected, partitionOf));
             }
             keys.deleteDropped();
             assertThat(keys.copy().stream().map(ManagedState.Key::key).toList()).isEqualTo(expected);
@@ -277,6 +270,22 @@ class ManagedRowsTest {
         }
         assertOnlyMarkersRemain();
         assertThat(keys.bytes()).isZero();
+    }
+
+    /** The oldest key of the largest partition, or that of all if the partition is small or has only one. */
+    private static String nextToEvict(List<String> keys, Map<String, String> partitionOf) {
+        Map<String, Integer> sizes = new HashMap<>();
+        keys.forEach(key -> sizes.merge(partitionOf.get(key), IdempotencyKeys.sizeOf(key), Integer::sum));
+        Map<String, Integer> ranks = new HashMap<>(sizes);
+        ranks.replaceAll((partition, bytes) -> bytes - bytes % Integer.highestOneBit(bytes / 16));
+        Integer most = Collections.max(ranks.values());
+        String oldest = keys.stream()
+                .filter(key -> most.equals(ranks.get(partitionOf.get(key))))
+                .findFirst()
+                .orElseThrow();
+        int own = sizes.get(partitionOf.get(oldest));
+        int total = keys.stream().mapToInt(IdempotencyKeys::sizeOf).sum();
+        return own > IdempotencyKeys.sizeOf(oldest) && 32 * own > total ? oldest : keys.get(0);
     }
 
     @Test
