@@ -65,16 +65,34 @@ has() {
     done
 }
 
-# What every stage needs. Points JAVA_HOME at a JDK 17.
+# What every stage needs. Points JAVA_HOME at a JDK 25.
 install_build_tools() {
-    [[ -n "$(find_jdk 17 17)" ]] || install_packages openjdk-17-jdk-headless
-    has mvn || install_packages maven
     has git || install_packages git
     has ps || install_packages procps
-    JAVA_HOME=$(find_jdk 17 17)
-    [[ -n "$JAVA_HOME" ]] || { echo "ci: no JDK 17 in JAVA_HOME or /usr/lib/jvm, and none could be installed" >&2; exit 1; }
+    JAVA_HOME=$(find_jdk 25 25)
+    if [[ -z $JAVA_HOME ]]; then
+        JAVA_HOME=$tools/jdk25/lib/jvm
+        [[ -x $JAVA_HOME/bin/javac ]] || conda_install "$tools/jdk25" openjdk=25
+    fi
     export JAVA_HOME
-    echo "ci: JDK 17 at $JAVA_HOME"
+    echo "ci: JDK 25 at $JAVA_HOME"
+    [[ $(mvn -B -v 2>/dev/null) == *"Apache Maven 3.10."* ]] || install_maven
+}
+
+# Neither Debian nor conda-forge has Maven 3.10, so this takes Apache's own archive from Maven Central.
+install_maven() {
+    local version=3.10.3 archive=$tools/maven.tar.gz
+    local checksum=b1700e1b386c37af31b844749c33b478b7074646af6bd7f399eede47538176a1
+    PATH=$tools/apache-maven-$version/bin:$PATH
+    [[ ! -x $tools/apache-maven-$version/bin/mvn ]] || return 0
+    echo "ci: installing Maven $version"
+    has curl || install_packages curl ca-certificates
+    mkdir -p "$tools"
+    curl -fsSL -o "$archive" \
+        "https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/$version/apache-maven-$version-bin.tar.gz"
+    sha256sum --check --quiet <<<"$checksum  $archive"
+    tar -xzf "$archive" -C "$tools"
+    rm "$archive"
 }
 
 # What the tests with the tags "extended" and "slow" need.
@@ -114,9 +132,11 @@ install_postgres() {
     compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || has initdb || install_packages postgresql
 }
 
-# The generated TypeScript client needs Node.js 18 or newer, which Debian has since 12 and Ubuntu since 24.04.
+# For the generated TypeScript client.
 install_node() {
-    has node npm || install_packages nodejs npm
+    [[ $(node --version 2>/dev/null) != v26.* ]] || return 0
+    PATH=$tools/node/bin:$PATH
+    [[ -x $tools/node/bin/node ]] || conda_install "$tools/node" nodejs=26
 }
 
 # Debian has no packages of the Kubernetes servers. Only these programs go on the PATH, not their libraries' tools.
@@ -136,12 +156,4 @@ install_kubernetes() {
 install_s3() {
     PATH=$tools/s3/bin:$PATH
     has rclone weed || conda_install "$tools/s3" rclone=1.73 seaweedfs=4.18
-}
-
-# Points jdk25 at a JDK 25 or newer.
-install_jdk25() {
-    jdk25=$(find_jdk 25 99)
-    [[ -z $jdk25 ]] || return 0
-    jdk25=$tools/jdk25/lib/jvm
-    [[ -x $jdk25/bin/javac ]] || conda_install "$tools/jdk25" openjdk=25
 }

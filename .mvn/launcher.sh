@@ -44,7 +44,7 @@ build_if_stale() {
     if is_built && [[ -f $stamp && -z $(find "${sources[@]}" -type f -newer "$stamp" -print -quit) ]]; then
         return
     fi
-    command -v mvn >/dev/null || fail "A build is needed, but mvn was not found. Install Maven 3.8 or newer."
+    command -v mvn >/dev/null || fail "A build is needed, but mvn was not found. Install Maven 3.10 or newer."
     echo "$name: Building, which takes a minute or two the first time ..." >&2
     log=$(mktemp "${TMPDIR:-/tmp}/$name-build.XXXXXX")
     if ! mvn -B -q -f "$root/pom.xml" "${projects[@]}" -am package -Dmaven.test.skip=true -Dunpublished \
@@ -70,5 +70,7 @@ use_class_archive() {
     options+=("@$file")
 }
 
+# Without these, the JVM warns about RocksDB's native library and Pekko's use of sun.misc.Unsafe.
+access=(--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow)
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
-command -v "$java" >/dev/null || fail "$java was not found. Install JDK 17 or newer, or set JAVA_HOME."
+command -v "$java" >/dev/null || fail "$java was not found. Install JDK 25 or newer, or set JAVA_HOME."

@@ -4,7 +4,7 @@
 #   docker build -f deploy/Dockerfile -t inventory:1.0 .
 #
 # For your own service, change the first two COPY lines and the name of the jar in the others.
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 
 RUN useradd --system --uid 10001 --user-group --no-log-init murmuration \
     && install -d -o murmuration -g murmuration /data

@@ -43,7 +43,7 @@ jobs:
           # The compatibility tests compile the releases.
           fetch-depth: 0
           persist-credentials: false
-      # .ci/run installs Python, Go, JDK 25, rclone, SeaweedFS and the Kubernetes servers with it.
+      # .ci/run installs JDK 25, Node.js, Python, Go, rclone, SeaweedFS and the Kubernetes servers with it.
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -58,6 +58,7 @@
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
                   <arguments>
+                    <argument>--sun-misc-unsafe-memory-access=allow</argument>
                     <argument>-classpath</argument>
                     <classpath/>
                     <argument>io.murmuration.examples.counter.Main</argument>

@@ -15,7 +15,7 @@
   <name>Murmuration: benchmark adapter for etcd</name>
 
   <properties>
-    <jetcd.version>0.8.5</jetcd.version>
+    <jetcd.version>0.8.7</jetcd.version>
   </properties>
 
   <dependencies>

@@ -15,7 +15,7 @@
   <name>Murmuration: benchmark adapter for jgroups-raft</name>
 
   <properties>
-    <jgroups.version>1.1.4.Final</jgroups.version>
+    <jgroups.version>1.1.6.Final</jgroups.version>
   </properties>
 
   <dependencies>

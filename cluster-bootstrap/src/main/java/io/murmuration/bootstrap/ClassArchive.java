@@ -25,17 +25,14 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <p>It writes an archive of the classes that a node loads, and a file with JVM options that use it and shorten the JIT
- * compiler's warm-up. The archive is an AOT cache from JDK 25, and a class-data archive before that. To find the
- * classes, it runs a service of its own on loopback in a temporary directory, without the application's code,
- * {@code application.conf} or environment variables.
+ * compiler's warm-up. The archive is an AOT cache. To find the classes, it runs a service of its own on loopback in a
+ * temporary directory, without the application's code, {@code application.conf} or environment variables.
  *
- * <p>Run it again when a jar or the JDK changes. A JVM ignores an archive of other jars, but one before JDK 25 refuses
- * the option for an AOT cache.
+ * <p>Run it again when a jar or the JDK changes. A JVM ignores an archive of other jars.
  *
  * @since 0.6.0
  */
 public final class ClassArchive {
-    private static final int AOT_CACHE_JDK = 25;
     private static final int MINUTES_MAX = 5;
 
     /**
@@ -53,12 +50,11 @@ public final class ClassArchive {
             "-XX:-AOTStubCaching");
 
     /**
-     * From JDK 24, the JVM warns without these: RocksDB has a native library, and Pekko uses {@code sun.misc.Unsafe}.
-     * The training run needs them too, because an AOT cache is valid only with the same native access.
+     * The JVM warns without these: RocksDB has a native library, and Pekko uses {@code sun.misc.Unsafe}. The training
+     * run needs them too, because an AOT cache is valid only with the same native access.
      */
-    private static final List<String> ACCESS_OPTIONS = Runtime.version().feature() < 24
-            ? List.of()
-            : List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+    private static final List<String> ACCESS_OPTIONS =
+            List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
 
     /**
      * Files that replace the application's, which may name its data and its log files. Each is named after the system
@@ -102,15 +98,14 @@ public final class ClassArchive {
     }
 
     private static void write(Path options) throws IOException, InterruptedException {
-        boolean aot = Runtime.version().feature() >= AOT_CACHE_JDK;
-        Path archive = Path.of(options + (aot ? ".aot" : ".jsa"));
+        Path archive = Path.of(options + ".aot");
         Path work = Files.createTempDirectory(options.resolveSibling(""), ".class-archive");
         CountDownLatch cleaned = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> endTraining(cleaned)));
         try {
-            train(work, aot ? AOT_RECORDING : List.of("-XX:ArchiveClassesAtExit=archive"));
+            train(work);
             String quoted = '"' + archive.toString().replace("\\", "\\\\").replace("\"", "\\\"") + '"';
-            String use = (aot ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + quoted;
+            String use = "-XX:AOTCache=" + quoted;
             Files.writeString(
                     work.resolve("options"), use + "\n" + COMPILER_OPTIONS + String.join("\n", ACCESS_OPTIONS));
             // A JVM crashes on an archive that a power failure has truncated. The file is read-only.
@@ -142,11 +137,11 @@ public final class ClassArchive {
         }
     }
 
-    private static void train(Path work, List<String> recording) throws IOException, InterruptedException {
+    private static void train(Path work) throws IOException, InterruptedException {
         Path log = work.resolve("log");
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(recording);
+        command.addAll(AOT_RECORDING);
         command.addAll(ACCESS_OPTIONS);
         command.add("-Xmx512m");
         for (Map.Entry<String, String> each : CONFIGURATIONS.entrySet()) {

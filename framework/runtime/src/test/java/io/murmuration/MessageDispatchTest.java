@@ -15,7 +15,9 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Java 17 cannot check that a dispatch over a sealed type is exhaustive, so a message could be dropped silently. */
+/**
+ * The compiler does not check that a dispatch with instanceof is exhaustive, so a message could be dropped silently.
+ */
 @AnalyzeClasses(packages = "io.murmuration", importOptions = ArchitectureTest.MainClasses.class)
 final class MessageDispatchTest {
     /** These carry only what is read from every message before the dispatch: its term, or its sender. */

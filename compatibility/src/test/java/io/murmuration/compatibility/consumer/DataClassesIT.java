@@ -104,7 +104,7 @@ final class DataClassesIT {
                 "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler",
                 "-no-stdlib",
                 "-jvm-target",
-                "17",
+                "25",
                 "-java-parameters",
                 "-cp",
                 classPath,

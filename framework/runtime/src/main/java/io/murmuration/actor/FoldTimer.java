@@ -94,9 +94,8 @@ public final class FoldTimer implements FoldMonitor {
     }
 
     /** A thread that reads from a disk or a socket is runnable too, but in native code. */
-    @SuppressWarnings("deprecation") // Thread.threadId needs Java 19
     private static boolean computes(Thread thread) {
-        ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
+        ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId());
         return info != null && info.getThreadState() == Thread.State.RUNNABLE && !info.isInNative();
     }
 

@@ -136,7 +136,6 @@ final class ReleaseDigestTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // URL.of needs Java 20
     void aNestedJarCountsThroughItsOuterOne() throws IOException {
         URLStreamHandler unopened = new URLStreamHandler() {
             @Override
@@ -148,10 +147,10 @@ final class ReleaseDigestTest {
         String copy = jar("copy.jar", Map.of("BOOT-INF/lib/a.jar", "1")).getPath();
         String second = jar("second.jar", Map.of("BOOT-INF/lib/a.jar", "2")).getPath();
 
-        assertThat(digest(new URL("jar", "", -1, "nested:" + first + "/!BOOT-INF/lib/a.jar!/", unopened)))
+        assertThat(digest(URL.of(URI.create("jar:nested:" + first + "/!BOOT-INF/lib/a.jar!/"), unopened)))
                 .isNotEmpty()
-                .isEqualTo(digest(new URL("jar", "", -1, "file:" + copy + "!/BOOT-INF/lib/a.jar!/", unopened)))
-                .isNotEqualTo(digest(new URL("jar", "", -1, "nested:" + second + "/!BOOT-INF/lib/a.jar!/", unopened)));
+                .isEqualTo(digest(URL.of(URI.create("jar:file:" + copy + "!/BOOT-INF/lib/a.jar!/"), unopened)))
+                .isNotEqualTo(digest(URL.of(URI.create("jar:nested:" + second + "/!BOOT-INF/lib/a.jar!/"), unopened)));
     }
 
     @Test

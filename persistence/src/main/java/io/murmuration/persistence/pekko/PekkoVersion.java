@@ -8,8 +8,8 @@ import org.slf4j.LoggerFactory;
 
 /** Decides whether Murmuration may run on the Pekko version on the class path. Thread-safe. */
 public final class PekkoVersion {
-    /** The properties {@code pekko.version} and {@code pekko.newest.version} of the build. */
-    static final List<String> TESTED = List.of("1.2.1", "1.7.0");
+    /** The oldest, the default and the newest version in the properties of the build. */
+    static final List<String> TESTED = List.of("1.2.1", "1.6.0", "1.7.0");
 
     /** Ends every message about Pekko's version. */
     static final String REMEDY = "Use Pekko " + String.join(" or ", TESTED)

@@ -12,16 +12,19 @@ import org.junit.jupiter.api.Test;
 final class PekkoVersionTest {
     @Test
     void listsExactlyTheVersionsThatTheBuildRuns() throws Exception {
-        assertThat(PekkoVersion.TESTED).containsExactly(property("pekko.version"), property("pekko.newest.version"));
+        assertThat(PekkoVersion.TESTED)
+                .containsExactly(
+                        property("pekko.oldest.version"), property("pekko.version"), property("pekko.newest.version"));
     }
 
     @Test
-    void theRunThatSelectsThisTagIsOnTheNewestVersion() throws Exception {
-        String expected = "pekko-internals".equals(System.getProperty("test.tags"))
-                ? property("pekko.newest.version")
-                : System.getProperty("pekko.version", property("pekko.version"));
-
-        assertThat(PekkoVersion.current()).isEqualTo(expected);
+    void runsOnTheVersionThatTheBuildWasGiven() throws Exception {
+        assertThat(PekkoVersion.current())
+                .isEqualTo(System.getProperty("pekko.version", property("pekko.version")))
+                .isIn(PekkoVersion.TESTED);
+        if ("pekko-internals".equals(System.getProperty("test.tags"))) {
+            assertThat(PekkoVersion.current()).isNotEqualTo(property("pekko.version"));
+        }
     }
 
     private static String property(String name) throws Exception {

@@ -219,6 +219,8 @@ public final class JvmCluster implements AutoCloseable {
         }
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        // Without these, each child warns about RocksDB's native library and Pekko's use of sun.misc.Unsafe.
+        command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         command.addAll(options);
         if (network != null) {
             command.addAll(network.jvmOptions(node));

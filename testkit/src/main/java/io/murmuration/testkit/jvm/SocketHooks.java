@@ -66,7 +66,7 @@ final class SocketHooks {
             redirect(instrumentation, net);
         } catch (ReflectiveOperationException | IllegalStateException e) {
             throw new IllegalStateException(
-                    "JvmNetwork cannot intercept the sockets of JDK " + Runtime.version() + ". Use JDK 17 to 25.", e);
+                    "JvmNetwork cannot intercept the sockets of JDK " + Runtime.version() + ". Use JDK 25.", e);
         }
     }
 

@@ -273,7 +273,6 @@ public final class ElasticPool extends AbstractExecutorService {
         }
 
         /** Whether a worker would make progress if it had a processor. Call only while tasks are waiting. */
-        @SuppressWarnings("deprecation") // Thread.threadId needs Java 19
         boolean wantsProcessor() {
             ThreadMXBean bean = ManagementFactory.getThreadMXBean();
             for (Thread worker : workers) {
@@ -282,7 +281,7 @@ public final class ElasticPool extends AbstractExecutorService {
                     return true;
                 }
                 ThreadInfo info =
-                        worker.getState() == Thread.State.RUNNABLE ? bean.getThreadInfo(worker.getId()) : null;
+                        worker.getState() == Thread.State.RUNNABLE ? bean.getThreadInfo(worker.threadId()) : null;
                 if (info != null && !info.isInNative()) {
                     return true;
                 }
@@ -291,14 +290,13 @@ public final class ElasticPool extends AbstractExecutorService {
         }
 
         /** The workers' total CPU time, or 0 if the JVM does not measure it. */
-        @SuppressWarnings("deprecation") // Thread.threadId needs Java 19
         long cpuNanos() {
             ThreadMXBean bean = ManagementFactory.getThreadMXBean();
             if (!bean.isThreadCpuTimeSupported()) {
                 return 0;
             }
             return workers.stream()
-                    .mapToLong(worker -> Math.max(0, bean.getThreadCpuTime(worker.getId())))
+                    .mapToLong(worker -> Math.max(0, bean.getThreadCpuTime(worker.threadId())))
                     .sum();
         }
     }
@@ -318,7 +316,7 @@ public final class ElasticPool extends AbstractExecutorService {
             if (!started) {
                 started = true;
             }
-            // JDK 17 can leave the pool as a worker's blocker, so a task that blocks would look like an idle worker.
+            // The JDK can leave the pool as a worker's blocker, so a task that blocks would look like an idle worker.
             LockSupport.setCurrentBlocker(null);
             try {
                 work.run();

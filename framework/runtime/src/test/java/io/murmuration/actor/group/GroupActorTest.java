@@ -98,7 +98,8 @@ class GroupActorTest {
                             if (FAILURES.getAndDecrement() > 0) {
                                 throw new IllegalStateException("planted: this fold fails once");
                             }
-                            ORIGINS.add(new WeakReference<>(count));
+                            Object state = count;
+                            ORIGINS.add(new WeakReference<>(state));
                             // Replies are cached, and this one is a distinct object.
                             return Long.sum(count, 0);
                         })

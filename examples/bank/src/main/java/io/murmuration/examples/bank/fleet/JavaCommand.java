@@ -76,6 +76,7 @@ public record JavaCommand(String classPath, List<String> options, List<String> m
     List<String> with(List<String> moreOptions, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home", ""), "bin", "java").toString());
+        command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         command.addAll(options);
         command.addAll(moreOptions);
         command.add("-cp");
