@@ -9,11 +9,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import io.murmuration.codec.ValueJson;
+import io.murmuration.codec.cbor.UnpairedSurrogates;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one JSON object a line, and keeps each field's JSON exactly as it is written. Not thread-safe. */
@@ -50,12 +52,13 @@ final class JsonLines {
 
     static Map<String, String> fieldsOf(String line) {
         Map<String, String> fields = new LinkedHashMap<>();
+        IntUnaryOperator positions = UnpairedSurrogates.positionsIn(line);
         try (JsonParser json = ValueJson.FACTORY.createParser(line)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
                 throw new BadField("", "Each line must be one JSON object. Convert an array with: jq -c '.[]'");
             }
             for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
-                fields.put(name, valueIn(line, json, json.nextToken()));
+                fields.put(name, valueIn(line, positions, json, json.nextToken()));
             }
             if (json.nextToken() != null) {
                 throw new BadField("", "It has more content after its object.");
@@ -69,10 +72,11 @@ final class JsonLines {
     /** Takes a valid array. */
     static List<String> elementsOf(String array) {
         List<String> elements = new ArrayList<>();
+        IntUnaryOperator positions = UnpairedSurrogates.positionsIn(array);
         try (JsonParser json = ValueJson.FACTORY.createParser(array)) {
             json.nextToken();
             for (JsonToken token = json.nextToken(); token != JsonToken.END_ARRAY; token = json.nextToken()) {
-                elements.add(valueIn(array, json, token));
+                elements.add(valueIn(array, positions, json, token));
             }
         } catch (IOException malformed) {
             throw BadField.of(malformed, name -> name);
@@ -80,14 +84,14 @@ final class JsonLines {
         return elements;
     }
 
-    private static String valueIn(String line, JsonParser json, JsonToken token) throws IOException {
+    private static String valueIn(String line, IntUnaryOperator positions, JsonParser json, JsonToken token) throws IOException {
         if (token.isScalarValue() && token != JsonToken.VALUE_STRING) {
             return json.getText();
         }
         // The parser has consumed only the opening bracket or quote.
-        int start = (int) json.currentLocation().getCharOffset() - 1;
+        int start = positions.applyAsInt((int) json.currentLocation().getCharOffset()) - 1;
         json.skipChildren().finishToken();
-        return line.substring(start, (int) json.currentLocation().getCharOffset());
+        return line.substring(start, positions.applyAsInt((int) json.currentLocation().getCharOffset()));
     }
 
     static String quoted(String text) {

@@ -1,6 +1,7 @@
 package io.murmuration.codec.cbor;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.TSFBuilder;
@@ -32,7 +33,7 @@ public final class Parsers {
 
     /** A new factory for the CBOR that a node has written. */
     public static CBORFactory cbor() {
-        return build(CBORFactory.builder(), STORED);
+        return configure(CBORFactory.builder(), STORED).build();
     }
 
     /** A new factory for the JSON that a node or the tool has written, or that an operator imports. */
@@ -42,7 +43,7 @@ public final class Parsers {
 
     /** A new factory for JSON within limits, such as the body of a request. */
     public static JsonFactory json(StreamReadConstraints limits) {
-        return build(JsonFactory.builder(), limits);
+        return new UnpairedSurrogates.Factory(configure(new JsonFactoryBuilder(), limits));
     }
 
     /** Turns off the table of a mapper that Pekko has created. That changes no value that it reads or writes. */
@@ -51,11 +52,11 @@ public final class Parsers {
         mapper.getFactory().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES);
     }
 
-    private static <F extends JsonFactory> F build(TSFBuilder<F, ?> builder, StreamReadConstraints limits) {
+    private static <B extends TSFBuilder<?, B>> B configure(B builder, StreamReadConstraints limits) {
         builder.disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES);
         builder.streamReadConstraints(limits);
         builder.streamWriteConstraints(
                 StreamWriteConstraints.builder().maxNestingDepth(DEPTH_MAX).build());
-        return builder.build();
+        return builder;
     }
 }
