@@ -129,7 +129,8 @@ final class CancellationTest {
 
             assertThat(remote.awaitChange(new Gate.SumOf("last"), null, Gate.LONG))
                     .succeedsWithin(Gate.LONG);
-            assertThat(gate.ran).containsOnly("last");
+            // The first query may have been sent again while the nodes connected.
+            assertThat(gate.ran).filteredOn(key -> !key.equals("a")).containsOnly("last");
         } finally {
             gate.close();
             other.stop().toCompletableFuture().join();

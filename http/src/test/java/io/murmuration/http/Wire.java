@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmuration.codec.cbor.Parsers;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -20,7 +21,7 @@ import java.util.UUID;
 
 /** One HTTP connection on loopback. Unlike the JDK's client, it sends any header and can be closed at any time. */
 final class Wire implements AutoCloseable {
-    static final ObjectMapper JSON = new ObjectMapper();
+    static final ObjectMapper JSON = new ObjectMapper(Parsers.json());
 
     /** The body of a chunked response is left for {@link #event}. */
     record Reply(int status, Map<String, String> headers, String body) {
