@@ -148,9 +148,10 @@
     <!--
       Error Prone's warnings also fail the build. Disabled:
       DoNotCallSuggester: requires an Error Prone annotation on methods that always throw.
+      IfChainToSwitch: each pattern switch generates a class when it first runs, which slows a node's start.
     -->
     <error-prone.severity/>
-    <error-prone.checks>-XepExcludedPaths:.*/generated-(test-)?sources/.* -XepDisableWarningsInGeneratedCode -Xep:DoNotCallSuggester:OFF</error-prone.checks>
+    <error-prone.checks>-XepExcludedPaths:.*/generated-(test-)?sources/.* -XepDisableWarningsInGeneratedCode -Xep:DoNotCallSuggester:OFF -Xep:IfChainToSwitch:OFF</error-prone.checks>
     <!-- Tests pass null on purpose, to check that it is rejected. -->
     <error-prone.test.checks>-Xep:NullAway:OFF -XepOpt:NullAway:AnnotatedPackages=io.murmuration</error-prone.test.checks>
     <nullaway.severity>ERROR</nullaway.severity>

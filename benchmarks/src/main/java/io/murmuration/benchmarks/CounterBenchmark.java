@@ -237,7 +237,7 @@ final class CounterBenchmark implements Callable<Integer> {
     private void warmUp(CounterCluster cluster, List<Operation> asked) throws Exception {
         List<Load> loads = loads(asked, payloads().subList(0, 1));
         for (Load load : loads) {
-            List<Window> unused = measure(cluster, load, warmUp / loads.size() / (half ? 2 : 1));
+            var _ = measure(cluster, load, warmUp / loads.size() / (half ? 2 : 1));
         }
     }
 

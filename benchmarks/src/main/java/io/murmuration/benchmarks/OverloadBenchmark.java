@@ -154,7 +154,7 @@ final class OverloadBenchmark implements Callable<Integer> {
             CpuTimes start = CpuTimes.now(cluster.processes());
             CompletableFuture<Peak> during = Peak.offer(caller, (long) Math.ceil(load * capacity), time);
             CpuTimes end = CpuTimes.now(cluster.processes());
-            var unused = Peak.offer(caller, usual, timeout);
+            var _ = Peak.offer(caller, usual, timeout);
             Peak after = Peak.offer(caller, usual, timeout.dividedBy(2)).join();
             Peak peak = during.join();
             line.add(peak);

@@ -83,7 +83,7 @@ public final class BareEngine implements AutoCloseable {
             CompletionStage<Void> stored = journal.append(
                     List.of(new AtomicAppend(persistenceId, last, List.of(new EventBytes(HEAD, event)))));
             if (bytes > keptBytes) {
-                CompletionStage<Void> unused = journal.deleteTo(persistenceId, deletableTo);
+                var _ = journal.deleteTo(persistenceId, deletableTo);
                 deletableTo = last;
                 bytes = 0;
             }

@@ -57,7 +57,7 @@ final class Clients {
     }
 
     void start(int rate) {
-        var unused = pacer.scheduleAtFixedRate(this::next, 0, 1_000_000_000L / rate, TimeUnit.NANOSECONDS);
+        var _ = pacer.scheduleAtFixedRate(this::next, 0, 1_000_000_000L / rate, TimeUnit.NANOSECONDS);
     }
 
     /** Sends no more calls by itself. */
@@ -74,7 +74,7 @@ final class Clients {
         boolean reads = random.nextBoolean();
         try {
             if (inFlight.getOrDefault(lane(node, reads), 0) < IN_FLIGHT_MAX) {
-                var unused = reads ? read(node, SHORT) : command(node, random.nextInt(4) == 0 ? SHORT : LONG);
+                var _ = reads ? read(node, SHORT) : command(node, random.nextInt(4) == 0 ? SHORT : LONG);
             }
         } catch (RuntimeException | Error failure) {
             problem = new IllegalStateException("The workload failed: " + failure, failure);

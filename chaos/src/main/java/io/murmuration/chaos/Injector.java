@@ -212,7 +212,7 @@ final class Injector {
         String node = targets.first();
         long delay = 100 + 9L * step.variant();
         fault.action = "delay each fsync of " + targets.name(node) + " by " + delay + " ms";
-        var unused = nodes.answer(node, "slow-disk", WITHIN, String.valueOf(delay));
+        var _ = nodes.answer(node, "slow-disk", WITHIN, String.valueOf(delay));
         hold(step);
         long delayed = nodes.answer(node, "slow-disk", WITHIN, "0")
                 .map(Long::parseLong)
@@ -356,7 +356,7 @@ final class Injector {
         fault.action = "block everything to " + deaf + ", then snapshot and kill " + targets.name(victim);
         cut(fault, deaf, victim, () -> {
             block(deaf, false);
-            var unused = clients.command(deaf, Clients.LONG);
+            var _ = clients.command(deaf, Clients.LONG);
         });
         snapshot(fault, victim);
         kill(fault, List.of(victim));

@@ -89,7 +89,7 @@ final class Recovery {
                     .findFirst()
                     .orElseThrow(() -> new Violation("No node has a replica of shard " + number + "."));
             ids.add(nodes.answer(holder, "id", PROBE, number).orElseThrow());
-            var unused = verify(holder, number);
+            var _ = verify(holder, number);
             if (!clients.read(holder, shard, Clients.LONG).join()) {
                 throw new Violation("Shard " + shard + " cannot be read: " + clients.lastFailure());
             }

@@ -166,7 +166,7 @@ final class ClientReaper extends AbstractActorWithTimers {
         // A removed client is quarantined. Without /alive, only an exit tells its supervisor.
         if (!config.getBoolean("murmuration.bootstrap.management")
                 && QuarantineStatus.get(system).restartReason().isPresent()) {
-            var unused = CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterDowningReason());
+            var _ = CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterDowningReason());
         }
     }
 
@@ -243,8 +243,7 @@ final class ClientReaper extends AbstractActorWithTimers {
                 }))
                 .toList();
         ActorRef me = getSelf();
-        var unused =
-                ReplicaSurvey.all(asked).whenComplete((all, failure) -> me.tell(new Checked(Set.copyOf(members)), me));
+        var _ = ReplicaSurvey.all(asked).whenComplete((all, failure) -> me.tell(new Checked(Set.copyOf(members)), me));
     }
 
     private void onChecked(Checked checked) {

@@ -33,7 +33,7 @@ final class FormationVoter extends AbstractActor {
     private FormationVoter() {}
 
     static void start(ActorSystem system) {
-        var unused = ((ExtendedActorSystem) system)
+        var _ = ((ExtendedActorSystem) system)
                 .systemActorOf(Props.create(FormationVoter.class, FormationVoter::new), NAME);
     }
 

@@ -150,7 +150,7 @@ public final class MurmurationNode implements AutoCloseable {
             node.openStorage(config);
             ClientReaper.start(node.system.classicSystem(), clientTimeout);
             // Other nodes' consoles show this node even if it has no management port.
-            var unused = ClusterViews.of(node.system);
+            var _ = ClusterViews.of(node.system);
             if (management) {
                 ManagementServer.start(node.system.classicSystem())
                         .toCompletableFuture()
@@ -263,7 +263,7 @@ public final class MurmurationNode implements AutoCloseable {
     public CompletionStage<Done> stop() {
         stopping = true;
         CompletionStage<Done> released = deadline.begin();
-        var unused = CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.actorSystemTerminateReason());
+        var _ = CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.actorSystemTerminateReason());
         return released;
     }
 
@@ -298,7 +298,7 @@ public final class MurmurationNode implements AutoCloseable {
         Consumer<String> listener = onFailure;
         if (listener != null) {
             storage.failed().thenAccept(cause -> {
-                var unused = stop();
+                var _ = stop();
                 report(listener, "The journal of this node has failed (" + cause.getMessage() + ")");
             });
             return;
@@ -317,6 +317,7 @@ public final class MurmurationNode implements AutoCloseable {
      * Exits the JVM or reports it if the ActorSystem terminates unexpectedly, as it does when remoting fails
      * permanently.
      */
+    @SuppressWarnings("ReferenceEquality") // Pekko's reasons are singletons
     private void failWhenSystemTerminates() {
         system.getWhenTerminated().whenComplete((done, failure) -> {
             CoordinatedShutdown.Reason reason =

@@ -52,7 +52,7 @@ final class StopDeadline {
         CoordinatedShutdown.get(system).addTask(LAST_PHASE, "murmuration-stop-deadline", () -> {
             inLastPhase.complete(Done.done());
             if (system.settings().config().getBoolean("pekko.coordinated-shutdown.terminate-actor-system")) {
-                var unused = begin();
+                var _ = begin();
             }
             return inLastPhase;
         });
@@ -83,7 +83,7 @@ final class StopDeadline {
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
         Duration last = Duration.ofNanos(shutdown.timeout(LAST_PHASE).toNanos());
         Duration earlier = Duration.ofNanos(shutdown.totalTimeout().toNanos()).minus(last);
-        boolean unused = completes(CompletableFuture.anyOf(inLastPhase, terminated), earlier);
+        var _ = completes(CompletableFuture.anyOf(inLastPhase, terminated), earlier);
         if (completes(terminated, last)) {
             return;
         }

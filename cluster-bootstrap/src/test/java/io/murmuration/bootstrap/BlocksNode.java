@@ -96,7 +96,7 @@ final class BlocksNode {
             }
             open[i] = blocks.ask(new Blocks.Keep(block)).toCompletableFuture();
         }
-        var unused = CompletableFuture.allOf(open).whenCompleteAsync((none, failure) -> {
+        var _ = CompletableFuture.allOf(open).whenCompleteAsync((none, failure) -> {
             if (failure == null) {
                 keep(random, left - now, bytes, kept);
             } else {

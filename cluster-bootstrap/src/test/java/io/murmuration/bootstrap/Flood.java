@@ -51,7 +51,7 @@ final class Flood {
             end.complete(null);
             return;
         }
-        var unused = blocks.ask(add).whenCompleteAsync((count, failure) -> {
+        var _ = blocks.ask(add).whenCompleteAsync((count, failure) -> {
             Duration pause = Duration.ZERO;
             if (failure == null) {
                 done.incrementAndGet();

@@ -216,7 +216,7 @@ final class MetricsClusterIT {
         assertThat(healthy.value("asks_total outcome=ok")).isEqualTo(1_000);
         assertThat(healthy.select("* group=g999")).isEmpty();
 
-        var unused = all.get(999).ask(new MetricsNodes.Hang());
+        var _ = all.get(999).ask(new MetricsNodes.Hang());
 
         Scrape scrape = nodes.await(1, "findings group=g999 kind=stalled", 1);
         assertThat(scrape.value("replicas_with_finding kind=stalled")).isEqualTo(1);

@@ -217,8 +217,7 @@ final class PekkoInternalsTest {
             assertThat(result(CompletableFuture.supplyAsync(() -> "ran", pool))).isEqualTo("ran");
             pool.shutdown();
 
-            var unused =
-                    new RetryingJoinDecider(system, ClusterBootstrap.get(system).settings());
+            var _ = new RetryingJoinDecider(system, ClusterBootstrap.get(system).settings());
             ActorRef sweeper = system.systemActorOf(ReleasingInterpreter.sweeper(), "sweeper");
             ActorRef watchdog = system.systemActorOf(ArteryWatchdog.props(new Links()), "watchdog");
             String unconnected = "127.0.0.1:" + nodes.managementPort();

@@ -148,7 +148,7 @@ public final class SmallHeapNode {
         }
         AtomicInteger refused = new AtomicInteger();
         for (int n = 0; n < 3_000; n++) {
-            var unused = group(n).await(new Get("k" + n % GROUPS, n), String::isEmpty, Duration.ofMinutes(5))
+            var _ = group(n).await(new Get("k" + n % GROUPS, n), String::isEmpty, Duration.ofMinutes(5))
                     .whenComplete((text, failure) ->
                             refused.addAndGet(String.valueOf(failure).contains("waiters take") ? 1 : 0));
         }

@@ -82,7 +82,7 @@ final class StandInKubelet implements AutoCloseable {
                 failures.add(e);
             }
         };
-        var unused = threads.schedule(once, 200, TimeUnit.MILLISECONDS);
+        var _ = threads.schedule(once, 200, TimeUnit.MILLISECONDS);
     }
 
     private boolean watch() throws IOException {

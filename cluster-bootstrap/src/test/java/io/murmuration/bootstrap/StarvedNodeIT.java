@@ -75,7 +75,7 @@ final class StarvedNodeIT {
                 .orElseThrow();
 
         LostTime lost = StarvationMonitor.of(nodes.get(2).system()).lostTime();
-        var unused = delays.scheduleWithFixedDelay(
+        var _ = delays.scheduleWithFixedDelay(
                 () -> lost.record(System.nanoTime() - LONG.toNanos(), System.nanoTime()),
                 0,
                 100,

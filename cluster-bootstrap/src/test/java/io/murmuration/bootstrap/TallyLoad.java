@@ -57,7 +57,7 @@ final class TallyLoad {
             ended.complete(null);
             return;
         }
-        var unused = node.ask("add " + origin)
+        var _ = node.ask("add " + origin)
                 .whenCompleteAsync(
                         (answer, gone) -> {
                             if (gone != null) {

@@ -41,7 +41,7 @@ final class TicketLoad {
             running.decrementAndGet();
             return;
         }
-        var unused = client.ask("issue")
+        var _ = client.ask("issue")
                 .thenAccept(this::record)
                 .whenCompleteAsync(
                         (none, gone) -> {

@@ -89,6 +89,7 @@ final class VerifyNode {
         return Applied.of(state, count);
     }
 
+    @SuppressWarnings("ReferenceEquality") // replicas have no other equality
     private CompletionStage<String> answer(String request) {
         String[] words = request.split(" ", -1);
         Replica<?> replica = words.length > 1 && words[1].equals("shelf") ? shelf : stock;

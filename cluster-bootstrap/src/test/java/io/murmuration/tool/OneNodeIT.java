@@ -378,7 +378,7 @@ public final class OneNodeIT {
     /** Keeps one keyed command in flight, and ends with the number that were acknowledged. */
     private static void depositUntil(
             AtomicBoolean enough, ShardedService bank, String id, long number, CompletableFuture<Long> end) {
-        var unused = bank.ask(id + "-" + number, new Deposit(id, 1), LONG).whenCompleteAsync((balance, failure) -> {
+        var _ = bank.ask(id + "-" + number, new Deposit(id, 1), LONG).whenCompleteAsync((balance, failure) -> {
             if (failure != null) {
                 end.completeExceptionally(failure);
             } else if (balance != number) {

@@ -81,7 +81,7 @@ final class PipelineIT {
 
     /** Each command needs the one before, so the chain ends at the first that is lost or repeated. */
     private static void call(GroupClient crm, AtomicLong calls) {
-        var unused = crm.ask("call-" + calls, new Contacts.Call("load/x", calls.get()), LONG)
+        var _ = crm.ask("call-" + calls, new Contacts.Call("load/x", calls.get()), LONG)
                 .whenComplete((reply, failure) -> {
                     if (failure == null) {
                         calls.set(reply);

@@ -53,7 +53,7 @@ final class ReadinessIT {
         });
         nodes.run(ALL, "ok-to-stop n1 --wait").exits(0);
 
-        var unused = add();
+        var _ = add();
 
         awaitProblems();
         staysReady("n1", "n2");
@@ -65,7 +65,7 @@ final class ReadinessIT {
         CompletableFuture<Long> second = released.copy();
         start(node -> node.equals("n1") ? released::join : second::join);
 
-        var unused = add();
+        var _ = add();
         awaitProblems();
         await().during(Duration.ofSeconds(8)).atMost(LONG).until(this::ready, List.of("n1", "n2")::equals);
 

@@ -205,13 +205,17 @@ final class RemoteCommandTest {
         String newer = "'role': 'novel', 'state': 'novel', 'kind': 'novel', 'extra': [1.50]";
         String figures = "'published': 1, 'events': 1, 'bytes': 1, 'bytesMax': 1, 'capped': false, 'ageMillis': 1";
         String lag = "'name': 'p', 'lag': 1, 'lagMillis': 1, 'retentionUsed': 0.5, NEWER";
-        String shards = "{NEWER, 'shard': 0, 'error': 'Down.'}, {'shard': 1, %s, 'projections': [{%s}]}";
+
         Map<String, String> routes = Map.of(
                 "groups", "{'groups': [{'group': 'g', NEWER}]}",
                 "explain", "{'groups': [{'group': 'g', 'findings': [{NEWER}]}]}",
                 "services/s", "{'nodes': [{NEWER}], 'moves': [{NEWER}]}",
                 "groups/g/timers", "{'why': 'Down.', 'items': [{NEWER}]}",
-                "feeds", "{'feeds': [{'name': 'g', 'shards': [" + shards.formatted(figures, lag) + "]}]}");
+                "feeds",
+                        "{'feeds': [{'name': 'g', 'shards': ["
+                                + "{NEWER, 'shard': 0, 'error': 'Down.'}, {'shard': 1, %s, 'projections': [{%s}]}"
+                                        .formatted(figures, lag)
+                                + "]}]}");
         routes.forEach(
                 (path, body) -> serve(path, 200, body.replace("NEWER", newer).replace('\'', '"')));
         String line = command + " --url " + url;

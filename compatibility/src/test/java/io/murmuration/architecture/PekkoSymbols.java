@@ -86,7 +86,7 @@ final class PekkoSymbols {
         long number(int position) {
             ByteBuffer rest = data.duplicate();
             for (int skipped = 0; skipped < position; skipped++) {
-                var unused = readNumber(rest);
+                var _ = readNumber(rest);
             }
             return readNumber(rest);
         }

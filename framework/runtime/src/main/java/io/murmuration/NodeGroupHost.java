@@ -214,7 +214,7 @@ final class NodeGroupHost implements GroupHost {
 
     @Override
     public void watch(Replica<?> replica, Consumer<GroupChange> listener) {
-        var unused = replica.watchGroup().runForeach(listener::accept, system);
+        var _ = replica.watchGroup().runForeach(listener::accept, system);
     }
 
     @Override

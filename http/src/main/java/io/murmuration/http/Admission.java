@@ -61,7 +61,7 @@ final class Admission {
         }
         pool.open().add(exchange);
         exchange.occupy((shard, partition) -> assign(pool, exchange, shard, partition));
-        var unused = exchange.finished().thenRun(() -> release(pool, exchange));
+        var _ = exchange.finished().thenRun(() -> release(pool, exchange));
     }
 
     private synchronized void assign(Pool pool, Exchange exchange, int shard, @Nullable String partition) {

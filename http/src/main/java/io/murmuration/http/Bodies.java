@@ -135,7 +135,7 @@ final class Bodies {
                 budget.reserve(COPIES * more);
                 counted += more;
                 exchange.bodyBytes().addAndGet(COPIES * more);
-                var unused = exchange.finished().thenRun(() -> budget.release(COPIES * more));
+                var _ = exchange.finished().thenRun(() -> budget.release(COPIES * more));
             }
         }
     }

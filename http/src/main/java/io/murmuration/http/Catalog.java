@@ -88,7 +88,7 @@ final class Catalog {
     }
 
     void addFeed(String name, Class<?> type, boolean withState) {
-        var unused = output(Types.of(type), "the event " + type.getSimpleName());
+        var _ = output(Types.of(type), "the event " + type.getSimpleName());
         feeds.add(new ExposedFeed(Objects.requireNonNull(name, "name"), type, withState));
     }
 
@@ -176,7 +176,7 @@ final class Catalog {
             throw new IllegalArgumentException("The HTTP API exposes nothing. Call command or query first.");
         }
         verifyNames();
-        var unused = new Router(this);
+        var _ = new Router(this);
         List.of(requests, replies).forEach(shapes -> shapes.places().forEach(this::verifyNotPrivate));
         for (Check<?> check : checks) {
             if (operations.keySet().stream().noneMatch(check.type()::isAssignableFrom)) {

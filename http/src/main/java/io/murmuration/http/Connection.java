@@ -38,7 +38,7 @@ final class Connection implements Attributes.Attribute {
             }
             waiting.add(exchange);
         }
-        var unused = exchange.finished().thenRun(() -> remove(exchange));
+        var _ = exchange.finished().thenRun(() -> remove(exchange));
     }
 
     private synchronized void remove(Exchange exchange) {

@@ -52,7 +52,7 @@ final class DisconnectDetector extends GraphStage<FlowShape<SslTlsInbound, SslTl
         @Override
         public void preStart() {
             AsyncCallback<Done> wake = createAsyncCallback(woken -> advance());
-            var unused = connection.requestsEnded().thenRun(() -> wake.invoke(Done.getInstance()));
+            var _ = connection.requestsEnded().thenRun(() -> wake.invoke(Done.getInstance()));
         }
 
         /** Keeps what it has read ahead, because the requests also end when another route upgrades to a WebSocket. */

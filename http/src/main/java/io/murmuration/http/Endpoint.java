@@ -248,7 +248,7 @@ final class Endpoint {
             // A reply can be large, so it is encoded off the threads that complete the group's calls. But waiters end
             // all at once, and each one's copy of the answer would stay in the dispatcher's queue.
             Executor encoder = exchange.waits() ? Runnable::run : this::encode;
-            var unused = accepted.thenCompose(value -> operation
+            var _ = accepted.thenCompose(value -> operation
                             .call()
                             .run(exchange, value)
                             .thenApplyAsync(answer -> success(operation, request, value, answer), encoder))

@@ -91,7 +91,7 @@ final class EventStream {
 
     /** Reads the first answer before it responds, so that a failure has its own status. */
     void start(CompletionStage<Object> accepted) {
-        var unused = accepted.thenCompose(value -> {
+        var _ = accepted.thenCompose(value -> {
                     Query<?> query = (Query<?>) value;
                     return exchange.awaitChange(query, null)
                             .thenApply(first -> exchange.known().contains(first.version())
@@ -125,11 +125,11 @@ final class EventStream {
         Source<ByteString, NotUsed> events = text.via(connection.<ByteString>flow())
                 .watchTermination((source, ended) -> {
                     started.complete(true);
-                    var unused = ended.whenComplete((done, failure) -> end.run());
+                    var _ = ended.whenComplete((done, failure) -> end.run());
                     return source;
                 });
         // Pekko HTTP drops a response without running its stream if the connection has closed.
-        var unused = started.completeOnTimeout(false, START_SECONDS_MAX, TimeUnit.SECONDS)
+        var _ = started.completeOnTimeout(false, START_SECONDS_MAX, TimeUnit.SECONDS)
                 .thenAccept(running -> {
                     if (!running) {
                         end.run();

@@ -213,7 +213,7 @@ final class Exchange {
                 unanswered.cancel(false);
             }
         };
-        var unused = callerClosed.thenRun(
+        var _ = callerClosed.thenRun(
                 () -> CompletableFuture.delayedExecutor(graceEnd - System.nanoTime(), TimeUnit.NANOSECONDS)
                         .execute(cancel));
         return blamingCaller(query.whenComplete((answer, failure) -> open.set(null)));

@@ -123,7 +123,7 @@ final class FeedMerge {
                 !filter.seesAll() && lanes.size() > 1 && !offsetOf(lane).equals(Feed.NEWEST);
         CompletableFuture<String> start = cursor.next().thenApply(items -> startOf(cursor, items));
         if (mayLag) {
-            var unused = start.completeOnTimeout(offsetOf(lane), READ_TURN_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = start.completeOnTimeout(offsetOf(lane), READ_TURN_MILLIS, TimeUnit.MILLISECONDS);
         }
         return start.thenAccept(offset -> {
             cursor.close();
@@ -281,7 +281,7 @@ final class FeedMerge {
         var unusedTurn = turnEnded
                 .completeOnTimeout(null, READ_TURN_MILLIS, TimeUnit.MILLISECONDS)
                 .thenRun(() -> advanceAfter(() -> mayRead = true));
-        var unused = (isInState(lane) ? readState(lane) : readEvents(lane))
+        var _ = (isInState(lane) ? readState(lane) : readEvents(lane))
                 .whenComplete((done, thrown) -> advanceAfter(() -> {
                     failure = failure == null ? thrown : failure;
                     lane.reading = false;

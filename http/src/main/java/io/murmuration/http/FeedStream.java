@@ -107,7 +107,7 @@ final class FeedStream {
 
     /** Responds after each shard has answered, so that an offset which is gone gets an error status. */
     void start() {
-        var unused = exchange.finished().thenRun(merge::close);
+        var _ = exchange.finished().thenRun(merge::close);
         exchange.interruptible(this::open)
                 .thenAcceptAsync(
                         offsets -> {

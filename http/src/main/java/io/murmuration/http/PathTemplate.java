@@ -1,5 +1,6 @@
 package io.murmuration.http;
 
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,7 @@ record PathTemplate(String text, List<String> segments) {
                 values.put(nameOf(segments.get(at)), given.get(at));
             }
         }
-        return values;
+        return Collections.unmodifiableMap(values);
     }
 
     private static boolean accepts(String segment, String given) {

@@ -134,7 +134,7 @@ final class SharedShard {
 
     private void follow(FeedCursor<?> cursor) {
         String after = cursor.offset().toString();
-        var unused = cursor.next()
+        var _ = cursor.next()
                 .thenAccept(items -> cache(after, items))
                 .whenCompleteAsync((cached, failure) -> followed(cursor, failure == null), dispatcher);
     }

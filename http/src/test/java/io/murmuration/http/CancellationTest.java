@@ -104,7 +104,7 @@ final class CancellationTest {
 
     @Test
     void aCancellationReachesTheNodeThatWouldAnswer(@TempDir Path directory) {
-        var unused = TestNode.NODE.start(Group.of("left-remote", gate.machine()));
+        var _ = TestNode.NODE.start(Group.of("left-remote", gate.machine()));
         MurmurationNode other = MurmurationNode.start(NodeConfig.load(
                 "-Dmurmuration.node=web",
                 "-Dmurmuration.members.0=n1",

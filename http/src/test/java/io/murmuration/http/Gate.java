@@ -64,7 +64,7 @@ final class Gate implements AutoCloseable {
         client.query(new SumOf(key), LONG).toCompletableFuture().join();
         ran.clear();
         entered = new CompletableFuture<>();
-        var unused = client.query(new Block(key), LONG);
+        var _ = client.query(new Block(key), LONG);
         entered.orTimeout(LONG.toSeconds(), TimeUnit.SECONDS).join();
     }
 

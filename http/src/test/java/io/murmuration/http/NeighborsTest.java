@@ -128,7 +128,7 @@ final class NeighborsTest {
                 .orElseThrow();
         try (HttpServer server = bind(service)) {
             String id = idAfterOneEvent(server, service);
-            var unused = service.query(new Block(elsewhere), Gate.LONG);
+            var _ = service.query(new Block(elsewhere), Gate.LONG);
             await().atMost(Gate.LONG).until(blocked::isDone);
             post(service, "ann/second", "", 1);
             try (EventReader ann = new EventReader(server, "/posts?after=" + id, ANN)) {

@@ -64,7 +64,7 @@ final class WorkerQueuesTest {
     }
 
     private void work() {
-        var unused = take(LONG).thenAccept(job -> {
+        var _ = take(LONG).thenAccept(job -> {
             job.ifPresent(taken::add);
             work();
         });

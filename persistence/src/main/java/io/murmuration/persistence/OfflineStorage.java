@@ -99,8 +99,7 @@ public final class OfflineStorage implements AutoCloseable {
      * @throws StorageException if it is not empty
      */
     public static void requireEmpty(Path folder) throws IOException {
-        NewDirectory unused =
-                new NewDirectory(new LocalDisk(), folder.toAbsolutePath().normalize());
+        var _ = new NewDirectory(new LocalDisk(), folder.toAbsolutePath().normalize());
     }
 
     /**

@@ -60,6 +60,7 @@ final class HandlerConnection {
                 .toArray(Class<?>[]::new);
     }
 
+    @SuppressWarnings("ReferenceEquality") // this is the proxy's equals
     private Object guard(Object real, Class<?>... types) {
         return Proxy.newProxyInstance(
                 real.getClass().getClassLoader(), types, (self, method, given) -> switch (method.getName()) {

@@ -287,7 +287,7 @@ final class JdbcTarget<E> implements Target<E> {
             }
             connection.setAutoCommit(false);
             // The rollback comes first, because turning auto-commit on would commit.
-            try (AutoCloseable unused = () -> {
+            try (AutoCloseable _ = () -> {
                 connection.rollback();
                 connection.setAutoCommit(autoCommit);
                 if (limits) {

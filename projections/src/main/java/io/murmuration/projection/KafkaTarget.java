@@ -81,7 +81,7 @@ final class KafkaTarget<E> implements Target<E> {
             throw new IllegalArgumentException("The settings for Kafka need bootstrap.servers.");
         }
         try {
-            var unused = new ProducerConfig(complete(settings, "unused"));
+            var _ = new ProducerConfig(complete(settings, "unused"));
         } catch (ConfigException invalid) {
             throw new IllegalArgumentException(invalid.getMessage(), invalid);
         }

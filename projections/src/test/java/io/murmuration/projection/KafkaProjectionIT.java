@@ -107,7 +107,7 @@ final class KafkaProjectionIT extends ProjectionContract {
         other.send(KafkaOffsets.record("other", "1", "")).get();
         target.write("", "1", true, order(1));
         IntStream.range(0, 2_000).forEach(any -> {
-            var unused = other.send(KafkaOffsets.record("other", "2", ""));
+            var _ = other.send(KafkaOffsets.record("other", "2", ""));
         });
         other.flush();
         other.close(Duration.ZERO);

@@ -227,7 +227,7 @@ public final class RocksDbEngine implements TableEngine {
     @Override
     public synchronized void schedule(Runnable task, long delayMillis) {
         if (!closed) {
-            var unused = background.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+            var _ = background.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
         }
     }
 

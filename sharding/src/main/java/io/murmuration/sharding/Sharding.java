@@ -84,7 +84,7 @@ public final class Sharding implements Extension {
         RoutedService service = RoutedService.start(system, definition, host);
         services.put(definition.name(), service);
         String node = system.settings().config().getString("murmuration.node");
-        var unused = service.ready().thenRun(() -> LOG.info("[{}/{}] service is ready", definition.name(), node));
+        var _ = service.ready().thenRun(() -> LOG.info("[{}/{}] service is ready", definition.name(), node));
         return service;
     }
 

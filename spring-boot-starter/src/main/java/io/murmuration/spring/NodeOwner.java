@@ -58,7 +58,7 @@ final class NodeOwner implements DisposableBean, ExitCodeGenerator {
         }
         exit.close();
         try {
-            var unused = node.stop().toCompletableFuture().get(STOP_SECONDS_MAX, TimeUnit.SECONDS);
+            var _ = node.stop().toCompletableFuture().get(STOP_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException failure) {
             LOG.warn("The node did not shut down gracefully ({}). Durable data is unaffected.", failure.toString());
         }

@@ -376,7 +376,7 @@ final class StarterTest {
             Files.move(directory.resolve("journal"), directory.resolve("moved"));
             await().atMost(WAIT).pollInterval(Duration.ofMillis(10)).until(() -> {
                 for (int i = 0; i < 100; i++) {
-                    var unused = counter.ask(new Counter.Add(1));
+                    var _ = counter.ask(new Counter.Add(1));
                 }
                 return terminated.isDone();
             });

@@ -169,7 +169,7 @@ public final class DeterminismRule {
      */
     public static ArchCondition<JavaClass> reachNothingThatDiffers() {
         return new ArchCondition<>("reach nothing that may differ from node to node") {
-            /** The methods that this evaluation has inspected. Most are reached from many others. */
+            /* The methods that this evaluation has inspected. Most are reached from many others. */
             private final Map<JavaCodeUnit, Body> bodies = new ConcurrentHashMap<>();
 
             @Override

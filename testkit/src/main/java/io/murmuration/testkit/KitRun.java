@@ -103,31 +103,29 @@ final class KitRun<S> {
     }
 
     void take(KitInput input) {
-        if (input instanceof KitInput.Submit submit) {
-            submit(caller, submit.key(), submit.command());
-        } else if (input instanceof KitInput.Caller named) {
-            caller = named.name() == null ? null : new Source.Caller(named.name());
-        } else if (input instanceof KitInput.Receive receive) {
-            replica.receivesAt(next);
-            submit(OTHER_SHARD, null, receive.command());
-        } else if (input instanceof KitInput.Pass pass) {
-            fireUntil(pass.until().elapsedMillis());
-            time = pass.until();
-        } else if (input instanceof KitInput.Jump jump) {
-            time = jump.to();
-            fireUntil(time.elapsedMillis());
-        } else if (input instanceof KitInput.InGroup group) {
-            replica.identify(group.id(), group.sent());
-        } else if (input instanceof KitInput.Skip skip) {
-            next = skip.index();
-        } else if (input instanceof KitInput.Deliver deliver) {
-            deliver(deliver.key(), deliver.result());
-        } else if (input instanceof KitInput.Activate activate) {
-            Payload activation = new Payload.MembersSet(KitReplica.MEMBERS.withMachineVersion(activate.version()));
-            applyInternal("The upgrade to version " + activate.version(), activation, null);
-            replica.requireDeliverable();
-        } else {
-            throw new IllegalStateException("The kit cannot run " + input + ".");
+        switch (input) {
+            case KitInput.Submit submit -> submit(caller, submit.key(), submit.command());
+            case KitInput.Caller named -> caller = named.name() == null ? null : new Source.Caller(named.name());
+            case KitInput.Receive receive -> {
+                replica.receivesAt(next);
+                submit(OTHER_SHARD, null, receive.command());
+            }
+            case KitInput.Pass pass -> {
+                fireUntil(pass.until().elapsedMillis());
+                time = pass.until();
+            }
+            case KitInput.Jump jump -> {
+                time = jump.to();
+                fireUntil(time.elapsedMillis());
+            }
+            case KitInput.InGroup group -> replica.identify(group.id(), group.sent());
+            case KitInput.Skip skip -> next = skip.index();
+            case KitInput.Deliver deliver -> deliver(deliver.key(), deliver.result());
+            case KitInput.Activate activate -> {
+                Payload activation = new Payload.MembersSet(KitReplica.MEMBERS.withMachineVersion(activate.version()));
+                applyInternal("The upgrade to version " + activate.version(), activation, null);
+                replica.requireDeliverable();
+            }
         }
     }
 

@@ -88,6 +88,7 @@ public final class Reordered {
         return value instanceof List<?> list && isJustAList(list.getClass()) ? list(list) : value;
     }
 
+    @SuppressWarnings("ReferenceEquality") // an unchanged value is the same object
     private Object entities(EntityState<?> state) {
         EntityState<?> result = state;
         for (Cells.Cell each : KitEntities.valuesOf(state)) {
@@ -124,6 +125,7 @@ public final class Reordered {
         return new LinkedHashSet<>(elements);
     }
 
+    @SuppressWarnings("ReferenceEquality") // an unchanged value is the same object
     private Object list(List<?> list) {
         List<Object> elements = new ArrayList<>();
         boolean changed = false;
@@ -135,6 +137,7 @@ public final class Reordered {
         return changed ? elements : list;
     }
 
+    @SuppressWarnings("ReferenceEquality") // an unchanged value is the same object
     private Object record(Object value) {
         RecordComponent[] components = COMPONENTS.get(value.getClass());
         try {

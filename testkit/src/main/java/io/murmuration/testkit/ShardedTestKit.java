@@ -231,7 +231,7 @@ public final class ShardedTestKit<S> {
         ShardedTestKit<S> kit = new ShardedTestKit<>(service, List.copyOf(next));
         for (Command<?> command : kit.pending()) {
             try {
-                var unused = service.shardOf(command);
+                var _ = service.shardOf(command);
             } catch (RuntimeException noKey) {
                 throw new AssertionError(
                         "A fold has sent " + command + ", which has no key. In a service, that fold throws " + noKey,

@@ -44,7 +44,7 @@ class ProductionCodecTest {
 
     @Test
     void theTestKitFindsAStateThatASnapshotWouldChange() {
-        StateMachineTestKit<Book> byLength = StateMachineTestKit.of(book(Comparator.comparing(String::length)));
+        StateMachineTestKit<Book> byLength = StateMachineTestKit.of(book(Comparator.comparingInt(String::length)));
 
         assertThatThrownBy(() -> byLength.when(new Bid("a")))
                 .isInstanceOf(AssertionError.class)
@@ -57,7 +57,7 @@ class ProductionCodecTest {
 
     @Test
     void theSimulatorFindsAStateThatASnapshotWouldChange() {
-        assertThatThrownBy(() -> SimulatedCluster.of(book(Comparator.comparing(String::length)))
+        assertThatThrownBy(() -> SimulatedCluster.of(book(Comparator.comparingInt(String::length)))
                         .faults()
                         .run(BIDS))
                 .isInstanceOfSatisfying(
@@ -71,7 +71,7 @@ class ProductionCodecTest {
                 .on(
                         Rank.class,
                         (count, rank, meta) -> Applied.of(
-                                count, with(new TreeSet<>(Comparator.comparing(String::length)), rank.price())))
+                                count, with(new TreeSet<>(Comparator.comparingInt(String::length)), rank.price())))
                 .covering(Rank.class);
 
         assertThatThrownBy(() -> SimulatedCluster.of(ranks).faults().run((random, caller) -> new Rank("a")))

@@ -322,7 +322,7 @@ final class Comparison implements Callable<Integer> {
     private void warmUp(Driver system, int duration) throws IOException {
         List<Load> mix = rate > 0 ? List.of(load("64"), measured().get(0)) : measured();
         for (int second = 0; second < duration; second++) {
-            Window unused = system.measure(mix.get(second % mix.size()), 1, othersMax);
+            var _ = system.measure(mix.get(second % mix.size()), 1, othersMax);
         }
     }
 

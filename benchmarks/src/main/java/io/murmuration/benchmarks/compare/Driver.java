@@ -75,12 +75,12 @@ public final class Driver implements AutoCloseable {
 
     /** Sets the round trip between the nodes. */
     void roundTrip(double millis) throws IOException {
-        String unused = ask("rtt " + decimal(millis), RESPONSE_TIMEOUT);
+        var _ = ask("rtt " + decimal(millis), RESPONSE_TIMEOUT);
     }
 
     /** Writes this many keys. Later windows choose uniformly among them. */
     public void fill(int keys, int payload) throws IOException {
-        String unused = ask("fill " + keys + " " + payload, RESPONSE_TIMEOUT);
+        var _ = ask("fill " + keys + " " + payload, RESPONSE_TIMEOUT);
     }
 
     /** Tries pool sizes in alternating windows, keeps the fastest for this load, and describes the result. */
@@ -117,7 +117,7 @@ public final class Driver implements AutoCloseable {
     /** Measures one window, and marks it if other work used more than {@code othersMax} percent of a core. */
     public Window measure(Load load, double seconds, long othersMax) throws IOException {
         if (pools.containsKey(load)) {
-            String unused = ask("pool " + pools.get(load), RESPONSE_TIMEOUT);
+            var _ = ask("pool " + pools.get(load), RESPONSE_TIMEOUT);
         }
         List<ProcessHandle> own = processes();
         CpuTimes before = CpuTimes.now(own.stream());

@@ -69,7 +69,7 @@ public final class PeerFront {
                 }
                 byte[] data = new byte[length];
                 in.readFully(data);
-                CompletionStage<Long> unused = handler.apply(data)
+                CompletionStage<Long> _ = handler.apply(data)
                         .whenComplete((value, failure) -> replies.add(new Reply(id, failure == null ? value : null)));
             }
         } catch (EOFException e) {

@@ -315,6 +315,7 @@ final class EntityBenchmark implements Callable<Integer> {
         out().println("  resident memory of the members: " + side + "; against " + base);
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
     private void say(String format, Object... values) {
         out().printf(
                         Locale.ROOT,

@@ -122,7 +122,7 @@ public final class EntityNode {
             lane.complete(null);
             return;
         }
-        CompletionStage<Long> unused = write(number).whenComplete((writes, failure) -> {
+        CompletionStage<Long> _ = write(number).whenComplete((writes, failure) -> {
             if (failure == null) {
                 fillFrom(next.getAndIncrement(), next, until, lane);
             } else {

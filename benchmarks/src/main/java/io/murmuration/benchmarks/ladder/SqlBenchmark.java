@@ -31,8 +31,7 @@ import picocli.CommandLine.Option;
         description = "Queries and exports backups of entities of about 200 bytes, in a 256 MB heap.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class SqlBenchmark implements Callable<Integer> {
-    private static final String QUERY =
-            "select count(*) = sum(balance) and count(distinct _key) = %d as correct from entities";
+
     private static final Pattern PEAK = Pattern.compile("VmHWM:\\s*(\\d+)");
 
     @Option(names = "--rows", split = ",", description = "The numbers of entities.")
@@ -77,7 +76,8 @@ final class SqlBenchmark implements Callable<Integer> {
         Path export = directory.resolve("export.jsonl");
         String classes = "--class-path=" + System.getProperty("java.class.path");
         String definition = "--definition=" + Service.class.getName() + ".imported";
-        String query = QUERY.formatted(rows);
+        String query =
+                "select count(*) = sum(balance) and count(distinct _key) = %d as correct from entities".formatted(rows);
         ImportBenchmark.writeRows(csv, rows);
         run(directory, "import", csv.toString(), "--out=" + backup, classes, definition);
         Files.delete(csv);

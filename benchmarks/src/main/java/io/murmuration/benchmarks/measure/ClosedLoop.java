@@ -37,7 +37,7 @@ public final class ClosedLoop {
             ended.complete(null);
             return;
         }
-        CompletionStage<?> unused = request.get().whenComplete((answer, failed) -> {
+        CompletionStage<?> _ = request.get().whenComplete((answer, failed) -> {
             if (failed == null) {
                 recorder.answered(asked);
                 next(end, ended);

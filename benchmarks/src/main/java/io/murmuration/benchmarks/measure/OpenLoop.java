@@ -40,7 +40,7 @@ public final class OpenLoop {
         try {
             pace(recorder.start(), perSecond, offset -> offset < nanos, due -> {
                 open.incrementAndGet();
-                CompletionStage<?> unused = request.get().whenComplete((answer, failed) -> {
+                CompletionStage<?> _ = request.get().whenComplete((answer, failed) -> {
                     if (failed == null) {
                         recorder.answered(due);
                     } else {

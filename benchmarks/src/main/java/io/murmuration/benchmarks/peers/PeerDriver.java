@@ -221,7 +221,7 @@ final class PeerDriver {
         TimeUnit.MILLISECONDS.sleep(Math.round(SETTLE_SHARE * millis));
         int leader = client.leader();
         Cpu before = cpu(leader);
-        PeerLoad.Sample unused = load.sample();
+        var _ = load.sample();
         long start = System.nanoTime();
         TimeUnit.MILLISECONDS.sleep(millis);
         PeerLoad.Sample sample = load.sample();

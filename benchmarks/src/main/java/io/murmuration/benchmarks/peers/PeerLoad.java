@@ -98,7 +98,7 @@ final class PeerLoad {
         } catch (RuntimeException e) {
             reply = CompletableFuture.failedFuture(e);
         }
-        CompletableFuture<Long> unused = reply.whenComplete((value, failure) -> {
+        CompletableFuture<Long> _ = reply.whenComplete((value, failure) -> {
             if (failure == null) {
                 nanos.recordValue(System.nanoTime() - due);
                 if (due > markedAt) {

@@ -70,7 +70,7 @@ public class FoldBenchmark {
     public void prepare() {
         machine = machine();
         index = 1;
-        List<Effect> unused = machine.committed(
+        var _ = machine.committed(
                 List.of(new Entry(new EntryId(index, 1), 0, new Payload.OpenSession(new UUID(1, 1), "n1"))), true);
     }
 

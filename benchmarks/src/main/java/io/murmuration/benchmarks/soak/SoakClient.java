@@ -68,7 +68,7 @@ final class SoakClient {
             return;
         }
         Call call = model.next();
-        CompletionStage<?> unused = send(call, (receipt, failure) -> {
+        CompletionStage<?> _ = send(call, (receipt, failure) -> {
             long nanos = System.nanoTime() - dueNanos;
             if (failure != null) {
                 verdict.failed(
@@ -100,7 +100,7 @@ final class SoakClient {
                 model.notApplied(call);
                 unresolved.decrementAndGet();
             } else {
-                CompletionStage<?> unused = untilFinal(call).whenComplete((late, last) -> resolved(call, late, last));
+                CompletionStage<?> _ = untilFinal(call).whenComplete((late, last) -> resolved(call, late, last));
             }
         });
     }
@@ -127,7 +127,7 @@ final class SoakClient {
     void repeatDueBefore(long nanos) {
         while (!kept.isEmpty() && kept.element().dueNanos() - nanos < 0) {
             unresolved.incrementAndGet();
-            CompletionStage<?> unused =
+            CompletionStage<?> _ =
                     repeat(kept.remove()).whenComplete((receipt, failure) -> unresolved.decrementAndGet());
         }
     }
@@ -161,7 +161,7 @@ final class SoakClient {
     }
 
     private void attempt(Call call, CompletableFuture<Receipt> result) {
-        CompletionStage<?> unused = service.apply(call.key(), call.deposit()).whenComplete((receipt, failure) -> {
+        CompletionStage<?> _ = service.apply(call.key(), call.deposit()).whenComplete((receipt, failure) -> {
             if (failure == null) {
                 result.complete(receipt);
             } else if (isFinal(cause(failure))) {

@@ -50,7 +50,7 @@ final class SoakLoad {
         Semaphore room = new Semaphore(IN_FLIGHT);
         OpenLoop.pace(System.nanoTime(), rate, offset -> offset < time.toNanos(), due -> {
             if (room.tryAcquire()) {
-                CompletionStage<?> unused = client.send(model.next()).whenComplete((reply, failure) -> room.release());
+                CompletionStage<?> _ = client.send(model.next()).whenComplete((reply, failure) -> room.release());
             }
         });
         cluster.until(() -> "the last keys", () -> room.availablePermits() == IN_FLIGHT);
@@ -63,7 +63,7 @@ final class SoakLoad {
             if (!room.tryAcquire(1, TimeUnit.SECONDS)) {
                 cluster.until(() -> what, room::tryAcquire);
             }
-            CompletionStage<?> unused = request.apply(number).whenComplete((reply, failure) -> room.release());
+            CompletionStage<?> _ = request.apply(number).whenComplete((reply, failure) -> room.release());
         }
         cluster.until(() -> what, () -> room.availablePermits() == IN_FLIGHT);
     }

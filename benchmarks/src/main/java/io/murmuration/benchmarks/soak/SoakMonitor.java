@@ -54,7 +54,7 @@ final class SoakMonitor implements AutoCloseable {
     }
 
     void sampleEvery(long seconds) {
-        Future<?> unused = thread.scheduleWithFixedDelay(
+        Future<?> _ = thread.scheduleWithFixedDelay(
                 () -> {
                     try {
                         sample();
@@ -76,7 +76,7 @@ final class SoakMonitor implements AutoCloseable {
         List<Usage> usage = new ArrayList<>();
         for (JvmNode node : nodes) {
             ProcessHandle process = node.handle();
-            Future<?> unused = node.ask("heap").thenAccept(bytes -> heaps.put(process, Long.valueOf(bytes)));
+            Future<?> _ = node.ask("heap").thenAccept(bytes -> heaps.put(process, Long.valueOf(bytes)));
             usage.add(new Usage(
                     heaps.getOrDefault(process, 0L),
                     ResidentMemory.bytes(process, ResidentMemory.NOW),

@@ -159,7 +159,7 @@ final class JournalBenchmark implements Callable<Integer> {
 
     private static void awaitShortly(CountDownLatch end) {
         try {
-            boolean unused = end.await(30, TimeUnit.SECONDS);
+            var _ = end.await(30, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -182,7 +182,7 @@ final class JournalBenchmark implements Callable<Integer> {
             for (int i = 0; i < 64; i++) {
                 writers.add(system.actorOf(JournalWriterActor.props("benchmark|" + i, KEPT_BYTES / 64)));
             }
-            Recorder.Measured unused = load(writers, 1, batch(16, 64), Duration.ofMillis((long) (warmUp * 1_000)));
+            var _ = load(writers, 1, batch(16, 64), Duration.ofMillis((long) (warmUp * 1_000)));
             out.println(JournalWindow.HEAD);
             for (int payload : payloads) {
                 for (Case each : CASES) {
@@ -224,8 +224,7 @@ final class JournalBenchmark implements Callable<Integer> {
             AtomicInteger turn = new AtomicInteger();
             Supplier<CompletionStage<?>> write =
                     () -> engine.append(Math.floorMod(turn.getAndIncrement(), work.groups()), event);
-            Recorder.Measured unused =
-                    run(new ClosedLoop(write), work.open(), windowTime().dividedBy(2));
+            var _ = run(new ClosedLoop(write), work.open(), windowTime().dividedBy(2));
             return run(new ClosedLoop(write), work.open(), windowTime());
         } finally {
             delete(engineFolder);
@@ -330,7 +329,7 @@ final class JournalBenchmark implements Callable<Integer> {
         try {
             body.run(system);
         } finally {
-            boolean unused = Thread.interrupted(); // Wait for termination even after an interrupt.
+            var _ = Thread.interrupted(); // Wait for termination even after an interrupt.
             system.terminate();
             system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
         }

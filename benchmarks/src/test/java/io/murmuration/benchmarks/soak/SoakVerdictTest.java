@@ -173,7 +173,7 @@ final class SoakVerdictTest {
             model.notApplied(call);
         }
         faults.add(fault);
-        CompletionStage<?> unused = client.send(call);
+        var _ = client.send(call);
     }
 
     private String problems() {

@@ -142,7 +142,7 @@ final class CommandFields {
         }
         boolean isNested = (text.startsWith("{") || text.startsWith("[")) && !separator.isEmpty();
         if (isNested) {
-            var unused = parse(name, text);
+            var _ = parse(name, text);
         }
         return isNested ? text : TextNode.valueOf(text).toString();
     }

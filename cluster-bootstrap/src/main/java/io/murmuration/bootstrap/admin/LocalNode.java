@@ -151,10 +151,10 @@ final class LocalNode {
             BiFunction<HealthRules, Replica<?>, CompletionStage<G>> ask) {
         HealthRules rules = rules();
         String why = problem(rules);
-        return new ReplicaSurvey<>(Adapter.toTyped(system), ask, G::healthy)
+        return new ReplicaSurvey<>(Adapter.toTyped(system), ask, ReplicaHealth::healthy)
                 .run()
                 .thenApply(groups -> {
-                    boolean healthy = why == null && groups.stream().allMatch(G::healthy);
+                    boolean healthy = why == null && groups.stream().allMatch(ReplicaHealth::healthy);
                     return new NodeHealth<>(
                             name(), healthy, why, List.copyOf(rules.services()), groups, null, null, null, null);
                 });

@@ -23,7 +23,7 @@ final class SharedReport {
         if (report == null || report.isDone()) {
             report = source.get().toCompletableFuture();
             running = report;
-            var unused = report.whenComplete((json, failure) -> release());
+            var _ = report.whenComplete((json, failure) -> release());
         }
         return report;
     }

@@ -92,7 +92,7 @@ public record TlsSettings(Path certificate, Path key, Path ca, Duration reloadIn
         }
         Credentials credentials = settings.get().read();
         credentials.requireValidForNode();
-        var unused = ReadOnlyCa.read(config, credentials);
+        var _ = ReadOnlyCa.read(config, credentials);
         // A service with static addresses may exclude pekko-discovery, without which ContactPointTls cannot be loaded.
         boolean hasDiscovery = config.hasPath("pekko.discovery.aggregate.class");
         return ConfigFactory.parseMap(

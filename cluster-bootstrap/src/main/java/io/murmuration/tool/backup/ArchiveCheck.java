@@ -92,7 +92,7 @@ final class ArchiveCheck {
             try {
                 for (Segment.Part part : files.get(at).describe().parts()) {
                     for (Segment.Chunk chunk : part.chunks()) {
-                        var unused = files.get(at).entries(chunk);
+                        var _ = files.get(at).entries(chunk);
                     }
                 }
             } catch (DamagedFile damaged) {

@@ -93,7 +93,7 @@ public final class CheckBackupCommand implements Callable<Integer> {
         BackupManifest manifest = BackupManifest.read(directory);
         for (BackupInfo listed : manifest.groups()) {
             try {
-                var unused = BackupSource.checkListed(directory, manifest, listed, progress);
+                var _ = BackupSource.checkListed(directory, manifest, listed, progress);
             } catch (IOException unusable) {
                 problems.add(String.valueOf(unusable.getMessage()));
             }

@@ -180,7 +180,7 @@ final class ContinuousBackup implements Archiver.Listener {
     private static void stop(ExecutorService threads) {
         threads.shutdownNow();
         try {
-            boolean unused = threads.awaitTermination(RemoteCommand.STATUS_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            var _ = threads.awaitTermination(RemoteCommand.STATUS_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -241,7 +241,7 @@ final class HttpArchiveSource implements ArchiveSource {
             ObjectNode indices = body.putObject("indices");
             all.subList(from, Math.min(all.size(), from + PINS_PER_REQUEST))
                     .forEach(pin -> indices.put(pin.getKey(), pin.getValue()));
-            var unused = ask(url, node -> pin(node, body, pins));
+            var _ = ask(url, node -> pin(node, body, pins));
         }
     }
 

@@ -68,7 +68,7 @@ final class ServiceBackup {
             } catch (CommandException failure) {
                 throw failure.withMessage(failure.getMessage() + pause.abandon());
             } catch (IOException | RuntimeException failure) {
-                String unused = pause.abandon();
+                var _ = pause.abandon();
                 throw failure;
             }
             pause.resumeUnbroken();
@@ -118,7 +118,7 @@ final class ServiceBackup {
         try {
             CompletionService<BackupInfo> results = new ExecutorCompletionService<>(pool);
             for (String group : groups) {
-                var unused = results.submit(() -> downloads.download(group, directory));
+                var _ = results.submit(() -> downloads.download(group, directory));
             }
             Map<String, BackupInfo> done = new HashMap<>();
             while (done.size() < groups.size()) {
@@ -152,7 +152,7 @@ final class ServiceBackup {
     private void stop(ExecutorService pool) {
         pool.shutdownNow();
         try {
-            boolean unused = pool.awaitTermination(RemoteCommand.STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = pool.awaitTermination(RemoteCommand.STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             cancel();
         }

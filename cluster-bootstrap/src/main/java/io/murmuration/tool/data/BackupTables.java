@@ -254,7 +254,7 @@ final class BackupTables implements Closeable {
         }
         try (BackupRows in = new BackupRows(source.file());
                 DeletedRows deleted = new DeletedRows(source.file())) {
-            var unused = in.head();
+            var _ = in.head();
             RowCounters counters = managed.rows();
             for (Row row = in.next(); row != null; row = in.next()) {
                 if (CellKeys.holdsValue(row.key())) {

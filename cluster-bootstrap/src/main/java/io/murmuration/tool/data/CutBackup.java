@@ -84,7 +84,7 @@ final class CutBackup {
     /** Writes a file, or for a service a directory, which must not exist. */
     void writeTo(Path out) throws IOException {
         if (!timeline.isSharded()) {
-            var unused = write(0, out);
+            var _ = write(0, out);
             return;
         }
         // Members whose backups come from separate runs print different layouts, and do not start a shard together.

@@ -156,7 +156,7 @@ final class EntityHistory {
         String group = base.groups().get(log).group();
         try (LogReplay replay = reader.replay(interval, base, log)) {
             Entry[] current = new Entry[1];
-            Source.Dependency[] cause = new Source.Dependency[1];
+            Source.@Nullable Dependency[] cause = new Source.Dependency[1];
             RowTable[] before = new RowTable[1];
             replay.state().onResult(change -> {
                 Entry entry = current[0];

@@ -88,7 +88,8 @@ public final class ExportCommand extends BackupTaker {
             tally = new Tally(writer, output::progress);
             filter = partition == null
                     ? null
-                    : new PartitionFilter(tally, rule, partition, application::decodeOrNull, application.kinds());
+                    : new PartitionFilter(
+                            tally, rule, partition, application::decodeOrNull, application.kinds()::apply);
             reader.readInto(filter == null ? tally : filter);
             writer.end();
         }

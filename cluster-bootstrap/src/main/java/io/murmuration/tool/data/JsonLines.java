@@ -84,14 +84,16 @@ final class JsonLines {
         return elements;
     }
 
-    private static String valueIn(String line, IntUnaryOperator positions, JsonParser json, JsonToken token) throws IOException {
+    private static String valueIn(String line, IntUnaryOperator positions, JsonParser json, JsonToken token)
+            throws IOException {
         if (token.isScalarValue() && token != JsonToken.VALUE_STRING) {
             return json.getText();
         }
         // The parser has consumed only the opening bracket or quote.
         int start = positions.applyAsInt((int) json.currentLocation().getCharOffset()) - 1;
         json.skipChildren().finishToken();
-        return line.substring(start, positions.applyAsInt((int) json.currentLocation().getCharOffset()));
+        return line.substring(
+                start, positions.applyAsInt((int) json.currentLocation().getCharOffset()));
     }
 
     static String quoted(String text) {

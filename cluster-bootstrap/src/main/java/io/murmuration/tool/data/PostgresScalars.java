@@ -150,7 +150,7 @@ record PostgresScalars(Class<?> type, String text, String where, Consumer<String
     private String bytes() {
         if (!text.isEmpty() && !text.startsWith("\\x")) {
             try {
-                var unused = CellText.bytes(text);
+                var _ = CellText.bytes(text);
             } catch (IllegalArgumentException invalid) {
                 throw refused("is neither Base64 nor like \\x0102.", "'\\x' || encode(%s, 'hex')");
             }

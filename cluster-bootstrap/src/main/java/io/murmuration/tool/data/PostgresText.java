@@ -114,7 +114,7 @@ final class PostgresText {
         }
         for (int depth = 0; depth > 0 || (peek() != ',' && peek() != '}'); ) {
             if (peek() == '"') {
-                var unused = quoted();
+                var _ = quoted();
             } else {
                 depth += peek() == '{' ? 1 : peek() == '}' ? -1 : 0;
                 at++;

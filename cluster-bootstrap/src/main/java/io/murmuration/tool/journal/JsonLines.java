@@ -48,65 +48,69 @@ record JsonLines(PrintWriter out, CommandReader commands, Bytes bytes) implement
     }
 
     private void put(ObjectNode line, Payload payload) {
-        if (payload instanceof Payload.Proposed proposed) {
-            putProposed(line, proposed);
-        } else if (payload instanceof Payload.Evaluated evaluated) {
-            put(line, evaluated.original());
-            line.put("resultBytes", evaluated.result().length);
-        } else if (payload instanceof Payload.Tick) {
-            line.put("type", "tick");
-        } else if (payload instanceof Payload.Resume resume) {
-            line.put("type", "resume").put("key", resume.queue());
-        } else if (payload instanceof Payload.Held held) {
-            if (held.hold() instanceof ManagedState.Parked parked) {
-                line.put("type", "parked").put("waitsFor", parked.queue());
-            } else {
-                line.put("type", "set-aside").put("why", ((ManagedState.SetAside) held.hold()).why());
+        switch (payload) {
+            case Payload.Proposed proposed -> putProposed(line, proposed);
+            case Payload.Evaluated evaluated -> {
+                put(line, evaluated.original());
+                line.put("resultBytes", evaluated.result().length);
             }
-            put(line.putObject("original"), held.original());
-        } else if (payload instanceof Payload.EffectCompleted completed) {
-            line.put("type", "effect-completed");
-            line.put("key", completed.key());
-            line.put("id", completed.id().toString());
-            putSource(line, completed.receiver());
-            if (completed.note() == Note.GIVEN_UP) {
-                line.put("givenUp", true);
+            case Payload.Tick _ -> line.put("type", "tick");
+            case Payload.Resume resume -> line.put("type", "resume").put("key", resume.queue());
+            case Payload.Held held -> {
+                if (held.hold() instanceof ManagedState.Parked parked) {
+                    line.put("type", "parked").put("waitsFor", parked.queue());
+                } else {
+                    line.put("type", "set-aside").put("why", ((ManagedState.SetAside) held.hold()).why());
+                }
+                put(line.putObject("original"), held.original());
             }
-            if (completed.result() != null) {
-                put(line, completed.result());
+            case Payload.EffectCompleted completed -> {
+                line.put("type", "effect-completed");
+                line.put("key", completed.key());
+                line.put("id", completed.id().toString());
+                putSource(line, completed.receiver());
+                if (completed.note() == Note.GIVEN_UP) {
+                    line.put("givenUp", true);
+                }
+                if (completed.result() != null) {
+                    put(line, completed.result());
+                }
             }
-        } else if (payload instanceof Payload.HoldReport report) {
-            line.put("type", "hold-report");
-            line.put("request", report.request());
-            line.put("leader", report.leader());
-            line.put("setting", HeldWork.words(HeldWork.ofBits(report.setting())));
-            line.put("running", report.running().stream().map(UUID::toString).collect(Collectors.joining(" ")));
-        } else if (payload instanceof Payload.RetentionSet set) {
-            line.put("type", "key-retention");
-            line.put("retentionMillis", set.retention().millis());
-            line.put("retentionBytes", set.retention().bytes());
-        } else if (payload instanceof Payload.Aborted aborted) {
-            // Nested, so that a reader of the commands does not take it for one that was applied.
-            line.put("type", "aborted");
-            line.put("cause", aborted.reply().cause().name());
-            line.put("why", aborted.reply().why());
-            put(line.putObject("original"), aborted.original());
-        } else if (payload instanceof Payload.OpenSession open) {
-            line.put("type", "session");
-            line.put("node", open.node());
-            line.put("life", open.gatewayId().toString());
-        } else if (payload instanceof Payload.MembersSet set) {
-            line.put("type", "members");
-            line.set("members", Json.of(set.members()));
-        } else if (payload instanceof Payload.SchemaChanged changed) {
-            SchemaChange change = SchemaChange.parse(changed.change());
-            line.put("type", "schema").put("step", change.step().name().toLowerCase(Locale.ROOT));
-            line.put("target", change.target()).put("detail", change.detail());
-        } else if (payload instanceof Payload.NoOp) {
-            line.put("type", "no-op");
-        } else {
-            throw new IllegalArgumentException(
-                    "Cannot print an entry of type " + payload.getClass().getSimpleName() + ".");
+            case Payload.HoldReport report -> {
+                line.put("type", "hold-report");
+                line.put("request", report.request());
+                line.put("leader", report.leader());
+                line.put("setting", HeldWork.words(HeldWork.ofBits(report.setting())));
+                line.put(
+                        "running", report.running().stream().map(UUID::toString).collect(Collectors.joining(" ")));
+            }
+            case Payload.RetentionSet set -> {
+                line.put("type", "key-retention");
+                line.put("retentionMillis", set.retention().millis());
+                line.put("retentionBytes", set.retention().bytes());
+            }
+            case Payload.Aborted aborted -> {
+                // Nested, so that a reader of the commands does not take it for one that was applied.
+                line.put("type", "aborted");
+                line.put("cause", aborted.reply().cause().name());
+                line.put("why", aborted.reply().why());
+                put(line.putObject("original"), aborted.original());
+            }
+            case Payload.OpenSession open -> {
+                line.put("type", "session");
+                line.put("node", open.node());
+                line.put("life", open.gatewayId().toString());
+            }
+            case Payload.MembersSet set -> {
+                line.put("type", "members");
+                line.set("members", Json.of(set.members()));
+            }
+            case Payload.SchemaChanged changed -> {
+                SchemaChange change = SchemaChange.parse(changed.change());
+                line.put("type", "schema").put("step", change.step().name().toLowerCase(Locale.ROOT));
+                line.put("target", change.target()).put("detail", change.detail());
+            }
+            case Payload.NoOp _ -> line.put("type", "no-op");
         }
     }
 

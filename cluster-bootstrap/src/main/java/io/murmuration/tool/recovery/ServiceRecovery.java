@@ -177,7 +177,7 @@ final class ServiceRecovery {
         for (Decision decision : decisions) {
             rows.add(List.of(decision.group(), decision.action().label().replace('_', ' '), decision.reason()));
             if (decision.action() == Action.RECOVER) {
-                var unused = start(decision); // Checks --advance-index before anything is printed or written.
+                var _ = start(decision); // Checks --advance-index before anything is printed or written.
             }
         }
         output.line(

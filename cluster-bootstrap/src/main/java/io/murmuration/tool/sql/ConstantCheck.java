@@ -3,6 +3,7 @@ package io.murmuration.tool.sql;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.tool.cli.CommandException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -128,7 +129,7 @@ final class ConstantCheck {
             }
             path.add(field.group(1));
         }
-        return path;
+        return Collections.unmodifiableList(path);
     }
 
     private void checkOperands(JsonNode node, Set<String> aliases) {

@@ -186,7 +186,7 @@ public record Database(Driver driver, Path file, Path scratch, String memory) {
     public void requireOwn() throws SQLException {
         try (java.sql.Connection connection = open(true);
                 Statement sql = connection.createStatement()) {
-            var unused = originIn(sql);
+            var _ = originIn(sql);
         }
     }
 

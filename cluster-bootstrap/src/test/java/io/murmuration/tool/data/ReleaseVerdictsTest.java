@@ -571,7 +571,7 @@ final class ReleaseVerdictsTest extends DataFiles {
     @Test
     void otherFactsAreNoReasonToReplaceTheDescription() throws IOException {
         FoldedService service = filled(FIRST, 0, 8);
-        var unused = withoutFacts(service);
+        var _ = withoutFacts(service);
         assertThat(service.shards.get(0).schema().isCurrent()).isTrue();
         assertThat(service.shards.get(0).schema().types().unknown())
                 .extracting(TypeFingerprint::type)

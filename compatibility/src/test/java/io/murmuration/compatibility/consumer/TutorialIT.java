@@ -130,6 +130,6 @@ final class TutorialIT {
     }
 
     private int port(String onThePage) {
-        return ports.computeIfAbsent(onThePage, unused -> FreePorts.take(1).get(0));
+        return ports.computeIfAbsent(onThePage, _ -> FreePorts.take(1).get(0));
     }
 }

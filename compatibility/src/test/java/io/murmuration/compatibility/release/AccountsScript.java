@@ -42,7 +42,7 @@ final class AccountsScript {
         int heldEffects;
 
         void expect(String queue, String note) {
-            pending.computeIfAbsent(queue, unused -> new ArrayList<>()).add(note);
+            pending.computeIfAbsent(queue, _ -> new ArrayList<>()).add(note);
         }
     }
 

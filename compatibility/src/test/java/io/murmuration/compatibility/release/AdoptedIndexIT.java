@@ -80,7 +80,7 @@ final class AdoptedIndexIT {
                             .hasSizeGreaterThan(3)
                             .isEqualTo(join(cards.query(new Card.All())).entries().stream()
                                     .map(Page.Entry::entity)
-                                    .sorted(Comparator.comparing(Card::balance))
+                                    .sorted(Comparator.comparingLong(Card::balance))
                                     .toList()));
             join(cards.ask(new Sell("till", "a new card"), TIMEOUT));
             assertThat(cards.await(new Receipts(), page -> !page.entries().isEmpty(), TIMEOUT)

@@ -78,7 +78,7 @@ final class JsonFields {
 
     /** Adds the fields of one more instance of a document. */
     void add(String name, JsonNode document) {
-        collect("", document, documents.computeIfAbsent(name, unused -> new TreeSet<>()));
+        collect("", document, documents.computeIfAbsent(name, _ -> new TreeSet<>()));
     }
 
     /** The fields of the named released documents that are missing here, or have another type. */

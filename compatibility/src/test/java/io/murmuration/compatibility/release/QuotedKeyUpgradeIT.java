@@ -90,7 +90,7 @@ final class QuotedKeyUpgradeIT {
                 node.awaitExit(TIMEOUT);
             }
             node.classPath(thisBuild ? null : Release.V0_3_0.classPath()).begin();
-            var unused = thisBuild ? upgraded.add(name) : upgraded.remove(name);
+            var _ = thisBuild ? upgraded.add(name) : upgraded.remove(name);
         }
     }
 

@@ -47,8 +47,7 @@ final class RollingUpgradeIT {
             cluster.run(() -> {
                 cluster.startAll(LONG);
                 serving.addAll(nodes);
-                var unused =
-                        load.scheduleWithFixedDelay(() -> serving.forEach(this::add), 0, 30, TimeUnit.MILLISECONDS);
+                var _ = load.scheduleWithFixedDelay(() -> serving.forEach(this::add), 0, 30, TimeUnit.MILLISECONDS);
                 awaitSnapshotOf(n1);
 
                 restart(n1, null);
@@ -142,7 +141,7 @@ final class RollingUpgradeIT {
     }
 
     private void add(JvmNode node) {
-        var unused = send(node, "add").thenAccept(answer -> {
+        var _ = send(node, "add").thenAccept(answer -> {
             if (!answer.startsWith("done")) {
                 failures.add(answer);
             }

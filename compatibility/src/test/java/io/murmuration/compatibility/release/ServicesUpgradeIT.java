@@ -176,8 +176,7 @@ final class ServicesUpgradeIT {
                 nodes.forEach(this::serve);
                 // A new group refuses calls until it has activated the level.
                 awaitAllReplicas(nodes.get(0), "featureLevel=" + release.featureLevel() + ",");
-                var unused =
-                        load.scheduleWithFixedDelay(this::startJob, 0, 25L * targets.size(), TimeUnit.MILLISECONDS);
+                var _ = load.scheduleWithFixedDelay(this::startJob, 0, 25L * targets.size(), TimeUnit.MILLISECONDS);
                 deployments.accept(nodes);
                 load.shutdown();
                 assertThat(load.awaitTermination(LONG.toSeconds(), TimeUnit.SECONDS))
@@ -271,7 +270,7 @@ final class ServicesUpgradeIT {
         List<JvmNode> nodes = List.copyOf(serving);
         for (String target : targets) {
             String request = "start " + target + " " + job;
-            var unused = nodes.get(job % nodes.size()).ask(request).whenComplete((answer, exited) -> {
+            var _ = nodes.get(job % nodes.size()).ask(request).whenComplete((answer, exited) -> {
                 if (exited == null && answer.startsWith("!")) {
                     failures.add(answer);
                 } else if (exited == null) {

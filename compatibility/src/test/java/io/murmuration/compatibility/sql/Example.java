@@ -23,25 +23,6 @@ abstract class Example {
         List<String> send(String type, String header, List<String> lines) throws IOException;
     }
 
-    private static final String MIGRATION = """
-            package io.murmuration.examples.%s;
-
-            import com.fasterxml.jackson.databind.JsonNode;
-            import com.fasterxml.jackson.databind.node.ObjectNode;
-
-            public class ToCents extends org.apache.pekko.serialization.jackson.JacksonMigration {
-                @Override
-                public int currentVersion() {
-                    return 2;
-                }
-
-                @Override
-                public JsonNode transform(int from, JsonNode json) {
-                    return ((ObjectNode) json).put("%2$s", json.get("%2$s").asLong() * 100);
-                }
-            }
-            """;
-
     /** The migration multiplies {@code field} of the rows of {@code table}, which is the last of its columns. */
     record Migrated(String type, String table, String field) {}
 
@@ -85,7 +66,24 @@ abstract class Example {
         replace(sources, classes.get(0), "service(3)", "service(1)");
         replace(sources, classes.get(0), "ofShards(4)", "ofShards(" + shards + ")");
         if (edited) {
-            sources.put("ToCents", MIGRATION.formatted(name, migrated.field()));
+            sources.put("ToCents", """
+            package io.murmuration.examples.%s;
+
+            import com.fasterxml.jackson.databind.JsonNode;
+            import com.fasterxml.jackson.databind.node.ObjectNode;
+
+            public class ToCents extends org.apache.pekko.serialization.jackson.JacksonMigration {
+                @Override
+                public int currentVersion() {
+                    return 2;
+                }
+
+                @Override
+                public JsonNode transform(int from, JsonNode json) {
+                    return ((ObjectNode) json).put("%2$s", json.get("%2$s").asLong() * 100);
+                }
+            }
+            """.formatted(name, migrated.field()));
             edit(sources);
         }
         return sources;

@@ -30,7 +30,7 @@ public final class Main {
             System.out.println("Listening on " + server.uri());
 
             // run-cluster waits for one of these lines.
-            var unused = inventory
+            var _ = inventory
                     .ready()
                     .handle((ready, failure) -> failure == null ? "Ready" : "Not ready: " + failure.getMessage())
                     .thenAccept(System.out::println);

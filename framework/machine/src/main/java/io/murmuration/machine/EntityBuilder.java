@@ -246,7 +246,7 @@ public final class EntityBuilder<E> {
                 !kind.hasOptions && kind.others.isEmpty(),
                 "The kind " + name + " has options or kinds of its own. They apply to the whole machine, so move"
                         + " them to the builder of the first kind.");
-        var unused = kind.machine.covering(kind.commands);
+        var _ = kind.machine.covering(kind.commands);
         others.add(kind.named(storedName, name));
         kind.folds.forEach(this::addFold);
         kind.queries.forEach((type, function) -> addAnswer(type, function.apply(storedName)));

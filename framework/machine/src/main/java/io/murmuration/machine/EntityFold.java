@@ -371,7 +371,7 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
             } else if (action instanceof Action.Cancel) {
                 scoped.add(new Action.Cancel(prefix + action.key()));
             } else if (action instanceof Action.Emit emit && emit.effect() instanceof Request<?> asked) {
-                var unused = kind.answerFold(asked.commandType());
+                var _ = kind.answerFold(asked.commandType());
                 String queue = kinds.scoped(key, emit, rows.table()).key();
                 Request<?> request = new Request<>(meta.id(scoped.size()), kind.name(), key, queue, asked.command());
                 rows.await(request, sender);

@@ -165,7 +165,7 @@ record ClassPathDigest(String classes, String resources) {
                 return FileVisitResult.CONTINUE;
             }
 
-            /** The class loader could not read it either. */
+            /* The class loader could not read it either. */
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException failure) {
                 return FileVisitResult.CONTINUE;

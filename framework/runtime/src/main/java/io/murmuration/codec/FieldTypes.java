@@ -133,9 +133,8 @@ record FieldTypes(Function<Class<?>, @Nullable String> formOf) {
         } else if (type.isContainerType() && raw != byte[].class && raw != char[].class) {
             return Set.class.isAssignableFrom(raw) ? List.of(SET) : List.of(SET, LIST);
         }
-        return raw == Object.class || raw == Optional.class
-                ? List.of()
-                : Stream.ofNullable(formOf.apply(raw)).toList();
+        String form = raw == Object.class || raw == Optional.class ? null : formOf.apply(raw);
+        return form == null ? List.of() : List.of(form);
     }
 
     private static Class<?> classOf(JavaType type) {

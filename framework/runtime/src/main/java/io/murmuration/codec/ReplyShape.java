@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -222,7 +223,7 @@ final class ReplyShape {
             return List.of(); // an optional dependency is missing, which the serializer does not need
         }
         fields.sort(Comparator.naturalOrder());
-        return fields;
+        return Collections.unmodifiableList(fields);
     }
 
     private @Nullable BeanSerializerBase bean(JavaType type) {

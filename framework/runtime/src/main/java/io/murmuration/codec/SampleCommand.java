@@ -125,7 +125,7 @@ public final class SampleCommand {
             while (!open.isEmpty()) {
                 Map<Integer, Object> replaced = open.remove();
                 try {
-                    var unused = create(canonical, values, replaced);
+                    var _ = create(canonical, values, replaced);
                     return replaced;
                 } catch (ReflectiveOperationException failed) {
                     Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);

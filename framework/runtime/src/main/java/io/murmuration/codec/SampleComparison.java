@@ -22,6 +22,7 @@ public final class SampleComparison {
      * @param path the name of the value in the result
      * @return a phrase that names the part that differs, or null if none does
      */
+    @SuppressWarnings("ReferenceEquality") // these values are equal only if they are the same
     static @Nullable String difference(String path, @Nullable Object before, @Nullable Object after) {
         if (before == null || after == null) {
             return before == after ? null : describe(path, before, after);

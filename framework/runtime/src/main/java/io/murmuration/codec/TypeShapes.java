@@ -140,7 +140,7 @@ final class TypeShapes {
         } catch (LinkageError | TypeNotPresentException | IllegalArgumentException unresolvable) {
             return Map.of(); // Its shape has no fields either.
         }
-        return classes;
+        return Collections.unmodifiableMap(classes);
     }
 
     private void addClasses(String path, JavaType type, Map<String, String> into) {

@@ -206,7 +206,7 @@ public final class HoldChange {
     }
 
     private <T> void then(CompletionStage<T> stage, Consumer<T> next) {
-        var unused = stage.thenAccept(next).exceptionally(failure -> {
+        var _ = stage.thenAccept(next).exceptionally(failure -> {
             end(
                     failure instanceof CompletionException
                             ? Objects.requireNonNullElse(failure.getCause(), failure)

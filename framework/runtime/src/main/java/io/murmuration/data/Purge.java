@@ -54,7 +54,7 @@ public final class Purge {
         }
         Purge purge = new Purge(access, timeout, progress);
         purge.others.addAll(access.hosts());
-        var unused = purge.everyShard(null)
+        var _ = purge.everyShard(null)
                 .thenCompose(done -> access.awaitErased(purge.left()))
                 .thenCompose(done -> purge.everyShard(purge.id))
                 .thenRun(purge::finish)

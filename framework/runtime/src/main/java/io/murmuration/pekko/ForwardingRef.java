@@ -26,7 +26,7 @@ public final class ForwardingRef<T> extends VirtualPathContainer {
         super(parent.provider(), parent.path().child(name), parent, NoMarkerLogging$.MODULE$);
         this.type = type;
         this.receiver = receiver;
-        var unused = termination(); // Once the parent knows this reference, a LinkageError would end the process.
+        var _ = termination(); // Once the parent knows this reference, a LinkageError would end the process.
     }
 
     /**
@@ -42,7 +42,7 @@ public final class ForwardingRef<T> extends VirtualPathContainer {
         children.forEach(
                 (child, its) -> ref.addChild(child, new ForwardingRef<>(ref, child.split("#", -1)[0], type, its)));
         cell.reserveChild(name);
-        var unused = cell.initChild(ref);
+        var _ = cell.initChild(ref);
         return ref::stop;
     }
 

@@ -44,7 +44,7 @@ public interface CallObserver {
                     return inner;
                 })
                 .toCompletableFuture();
-        var unused = result.whenComplete((answer, failure) -> started.join().cancel(false));
+        var _ = result.whenComplete((answer, failure) -> started.join().cancel(false));
         return result;
     }
 }

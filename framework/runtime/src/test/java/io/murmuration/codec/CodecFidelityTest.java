@@ -152,15 +152,16 @@ class CodecFidelityTest {
 
     record ByLength(Set<String> names) implements Command<Long> {
         ByLength {
-            names = sorted(Comparator.comparing(String::length), List.copyOf(names));
+            names = sorted(Comparator.comparingInt(String::length), List.copyOf(names));
         }
     }
 
     @Test
     void refusesAComparatorOfTheUsersUnlessTheConstructorRestoresIt() {
         assertRefused(
-                new Ranked(sorted(Comparator.comparing(String::length), List.of())), "Ranked.names", "comparator");
-        assertRefused(new Tags(sorted(Comparator.comparing(String::length), List.of("a"))), "Tags.tags", "comparator");
+                new Ranked(sorted(Comparator.comparingInt(String::length), List.of())), "Ranked.names", "comparator");
+        assertRefused(
+                new Tags(sorted(Comparator.comparingInt(String::length), List.of("a"))), "Tags.tags", "comparator");
         assertThat(logged(new ByLength(Set.of("bbb", "zz"))).names()).containsExactly("zz", "bbb");
     }
 
@@ -547,7 +548,7 @@ class CodecFidelityTest {
     @Test
     void aLaterReplicaGetsTheInitialStateAsItWasOrIsRefused() {
         Counts counts = new Counts(new HashMap<>());
-        Tags byLength = new Tags(sorted(Comparator.comparing(String::length), List.of()));
+        Tags byLength = new Tags(sorted(Comparator.comparingInt(String::length), List.of()));
         Codec ofCounts = codec(counts, Tags.class);
         Codec ofTags = codec(byLength, Tags.class);
         InitialStates.unshared(counts, ofCounts).counts().put("a", 1L);

@@ -42,7 +42,8 @@ final class CodecSurrogatesTest {
                 in.nextToken();
                 for (int end : new int[] {1 + first.length(), json.length() - 1}) {
                     in.nextToken();
-                    assertThat(json.charAt(positions.applyAsInt(offsetOf(in)) - 1)).isEqualTo('"');
+                    assertThat(json.charAt(positions.applyAsInt(offsetOf(in)) - 1))
+                            .isEqualTo('"');
                     in.finishToken();
                     assertThat(positions.applyAsInt(offsetOf(in))).as(json).isEqualTo(end);
                 }
@@ -55,6 +56,10 @@ final class CodecSurrogatesTest {
     }
 
     private String text() {
-        return String.join("", random.ints(random.nextInt(6), 0, PARTS.size()).mapToObj(PARTS::get).toList());
+        return String.join(
+                "",
+                random.ints(random.nextInt(6), 0, PARTS.size())
+                        .mapToObj(PARTS::get)
+                        .toList());
     }
 }

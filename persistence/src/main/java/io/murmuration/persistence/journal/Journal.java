@@ -206,7 +206,7 @@ public final class Journal implements AutoCloseable {
 
     private void continueScrub(UUID id, CompletableFuture<Boolean> done) {
         JournalRequest.Scrub step = new JournalRequest.Scrub(id, new CompletableFuture<>());
-        var unused = step.answer().whenComplete((progress, failure) -> {
+        var _ = step.answer().whenComplete((progress, failure) -> {
             if (failure != null) {
                 done.completeExceptionally(failure);
             } else if (progress == Scrubber.Progress.COPYING) {

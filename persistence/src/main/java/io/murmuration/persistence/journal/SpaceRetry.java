@@ -67,7 +67,7 @@ final class SpaceRetry {
     }
 
     void run(Change change) throws IOException {
-        boolean unused = call(() -> {
+        boolean _ = call(() -> {
             change.run();
             return true;
         });

@@ -83,7 +83,8 @@ final class CopyForwardTest {
         try (Storage storage = open(disk, 4000)) {
             for (int step = 1; step <= 4000; step++) {
                 // Some persistence ids are busy and short, others quiet and long.
-                int id = Math.min(random.nextInt(8), random.nextInt(8));
+                int first = random.nextInt(8);
+                int id = Math.min(first, random.nextInt(8));
                 write(storage, "p" + id, ++ends[id], "-event");
                 if (ends[id] - starts[id] > 4 + id * 12) {
                     starts[id] = ends[id] - random.nextInt(4 + id * 12);

@@ -51,7 +51,7 @@ final class CreationWait {
     /** Completes like the request, but takes the reason for a timeout from the map or its replica. */
     <R> CompletionStage<R> explain(CompletionStage<R> request, Supplier<@Nullable Replica<?>> placement) {
         CompletableFuture<R> result = new CompletableFuture<>();
-        var unused = request.whenComplete((reply, failure) -> {
+        var _ = request.whenComplete((reply, failure) -> {
             if (failure == null) {
                 result.complete(reply);
             } else if (Failures.cause(failure) instanceof NotAppliedException.NoLeader) {

@@ -90,6 +90,7 @@ final class DropGate {
     }
 
     /** Passes the verdict on, and returns whether all of them are ready. */
+    @SuppressWarnings("ReferenceEquality") // another object is another replica
     private CompletionStage<Boolean> tellVoters(PlacementMap map) {
         caughtUp.entrySet().removeIf(each -> group.slot(each.getKey()).replica() != each.getValue());
         List<CompletableFuture<Boolean>> answers = map.shards().values().stream()

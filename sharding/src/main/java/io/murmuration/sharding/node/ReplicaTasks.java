@@ -148,6 +148,6 @@ final class ReplicaTasks {
     private void begin(int shard, CompletionStage<Void> task) {
         CompletableFuture<Void> result = task.toCompletableFuture();
         active.put(shard, result);
-        var unused = result.whenComplete((done, failure) -> ended.run());
+        var _ = result.whenComplete((done, failure) -> ended.run());
     }
 }

@@ -71,6 +71,7 @@ final class Replicas {
     }
 
     /** The groups that have a running replica, in order. */
+    @SuppressWarnings("ReferenceEquality") // another object is another replica
     Set<Integer> running() {
         watched.forEach((shard, known) -> {
             if (slots.apply(shard).replica() != known.replica) {
@@ -142,6 +143,7 @@ final class Replicas {
         return change.whenComplete((done, failure) -> watch(shard));
     }
 
+    @SuppressWarnings("ReferenceEquality") // another object is another replica
     private synchronized void watch(int shard) {
         Replica<?> replica = slots.apply(shard).replica();
         Watched known = watched.get(shard);

@@ -37,7 +37,7 @@ final class Rounds {
     }
 
     private void run(CompletionStage<Void> due) {
-        var unused = then(due, now -> {
+        var _ = then(due, now -> {
                     synchronized (this) {
                         woken = false;
                         pause = null;

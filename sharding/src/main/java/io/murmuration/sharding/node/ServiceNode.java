@@ -109,7 +109,7 @@ public final class ServiceNode {
     /** Resumes the stored replicas and then runs the agent, both in the background. */
     public void start() {
         // Unlike a callback on the node's future, anyOf lets go of a service that stops first.
-        var unused = CompletableFuture.anyOf(context.terminated(), stopping).whenComplete((done, failed) -> {
+        var _ = CompletableFuture.anyOf(context.terminated(), stopping).whenComplete((done, failed) -> {
             if (!stopping.isDone()) {
                 var unusedEnd = halt();
             }
@@ -320,7 +320,7 @@ public final class ServiceNode {
         }
         CompletableFuture<Void> ended = new CompletableFuture<>();
         Runnable cancel = scheduler.schedule(LEAVE_TIMEOUT.toNanos(), () -> ended.complete(null));
-        var unused = group.ask(new Leave(settings.node()), LEAVE_TIMEOUT)
+        var _ = group.ask(new Leave(settings.node()), LEAVE_TIMEOUT)
                 .whenComplete((done, unavailable) -> ended.complete(null));
         return ended.thenRun(cancel);
     }
@@ -364,7 +364,7 @@ public final class ServiceNode {
     public CompletionStage<Void> ready() {
         CompletableFuture<Void> wait = ready.copy();
         waits.add(wait);
-        var unused = wait.whenComplete((done, failed) -> waits.remove(wait));
+        var _ = wait.whenComplete((done, failed) -> waits.remove(wait));
         return wait.whenCompleteAsync((done, failed) -> {}, scheduler); // A callback must not block the agent.
     }
 

@@ -29,7 +29,7 @@ record SurplusWait(PlacementGroup group, Scheduler scheduler, long deadline, Com
                     } else if (shards.isEmpty()) {
                         erased.complete(true);
                     } else if (deadline - scheduler.nanos() > 2 * POLL_NANOS) {
-                        var unused = scheduler.schedule(POLL_NANOS, this::poll);
+                        var _ = scheduler.schedule(POLL_NANOS, this::poll);
                     } else {
                         erased.completeExceptionally(new DeclinedException(
                                 "The purge has not finished in time, because replicas of the shards " + shards

@@ -60,7 +60,7 @@ final class PageRead<R> {
     }
 
     CompletableFuture<R> start() {
-        var unused = result.whenComplete((answer, failure) -> cancelIfEnded());
+        var _ = result.whenComplete((answer, failure) -> cancelIfEnded());
         guarded(() -> {
             var function =
                     Objects.requireNonNull(PageQuery.of(service.definition().machine(), query));
@@ -231,7 +231,7 @@ final class PageRead<R> {
             inFlight.add(reply);
         }
         cancelIfEnded();
-        var unused = reply.whenComplete((value, failure) -> {
+        var _ = reply.whenComplete((value, failure) -> {
             synchronized (this) {
                 inFlight.removeIf(CompletableFuture::isDone);
             }

@@ -42,7 +42,7 @@ final class PageWait<R, T> {
     }
 
     CompletableFuture<T> start() {
-        var unused = result.whenComplete((value, failure) -> cancelIfEnded());
+        var _ = result.whenComplete((value, failure) -> cancelIfEnded());
         read();
         return result;
     }
@@ -92,7 +92,7 @@ final class PageWait<R, T> {
     private <V> void after(CompletableFuture<V> next, Consumer<V> then) {
         step = next;
         cancelIfEnded();
-        var unused = next.whenComplete((value, failure) -> {
+        var _ = next.whenComplete((value, failure) -> {
             try {
                 if (failure == null) {
                     then.accept(value);

@@ -55,7 +55,7 @@ public final class Growth {
                 next.add(new Grow(shard.number(), shard.voters().get(0), added));
             }
         }
-        return next;
+        return Collections.unmodifiableList(next);
     }
 
     /** Whether all groups are on one node, and no other has joined to take replicas. The service then needs no move. */

@@ -156,6 +156,7 @@ public final class GroupSlot {
     }
 
     /** A replica that has only tried to join, and has found no group, would wait forever. So it restarts. */
+    @SuppressWarnings("ReferenceEquality") // another object is another replica
     private CompletionStage<Void> bootstrap(Runnable start) {
         return routes.run(() -> {
             Replica<?> running = replica();

@@ -105,7 +105,7 @@ final class RouteSwitch {
     }
 
     private void requestRoute() {
-        var unused = enqueue(() -> CompletableFuture.completedFuture(null));
+        var _ = enqueue(() -> CompletableFuture.completedFuture(null));
     }
 
     /** Runs a switch after all earlier ones, unless this is closed by then. */
@@ -135,7 +135,7 @@ final class RouteSwitch {
             previous = lastSwitch == null ? CompletableFuture.completedFuture(null) : lastSwitch;
             lastSwitch = ended;
         }
-        var unused = previous.thenComposeAsync(done -> step.get(), scheduler)
+        var _ = previous.thenComposeAsync(done -> step.get(), scheduler)
                 .whenCompleteAsync(
                         (value, failure) -> {
                             endSwitch(ended);
@@ -149,6 +149,7 @@ final class RouteSwitch {
         return result;
     }
 
+    @SuppressWarnings("ReferenceEquality") // each switch has its own future
     private void endSwitch(CompletableFuture<Void> ended) {
         try {
             reopen(ended);
@@ -171,6 +172,7 @@ final class RouteSwitch {
     }
 
     /** Publishes the replica. A client is created only if calls wait and no later switch may start a replica. */
+    @SuppressWarnings("ReferenceEquality") // each switch has its own future
     private void reopen(CompletableFuture<Void> ending) {
         GroupClient target = replica.get();
         synchronized (this) {
@@ -297,6 +299,7 @@ final class RouteSwitch {
             }
         }
 
+        @SuppressWarnings("ReferenceEquality") // another object is another replica
         private boolean isInterrupted(Route used, Throwable cause) {
             if (admin && cause instanceof OutcomeUnknownException && used.isRetired()) {
                 unknown = cause;

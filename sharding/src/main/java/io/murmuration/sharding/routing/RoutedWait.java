@@ -43,14 +43,14 @@ final class RoutedWait<R> {
             Duration timeout,
             BiFunction<GroupClient, Duration, CompletionStage<R>> request) {
         RoutedWait<R> wait = new RoutedWait<>(routes, scheduler, request);
-        var unused = wait.result.whenComplete((value, failure) -> wait.cancelIfEnded());
+        var _ = wait.result.whenComplete((value, failure) -> wait.cancelIfEnded());
         wait.attempt(timeout, 1);
         return wait.result;
     }
 
     private void attempt(Duration timeout, int number) {
         long began = scheduler.nanos();
-        var unused = routes.submit(timeout, true, this::send).whenComplete((value, failure) -> {
+        var _ = routes.submit(timeout, true, this::send).whenComplete((value, failure) -> {
             long lasted = scheduler.nanos() - began;
             Duration left = timeout.minusNanos(lasted + PAUSE_NANOS);
             int next = lasted > WORKED_NANOS ? 1 : number + 1;

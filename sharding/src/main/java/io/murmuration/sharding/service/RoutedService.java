@@ -105,7 +105,7 @@ public final class RoutedService implements ShardedService, HoldAccess, DataAcce
     public static RoutedService start(
             NodeContext context, ShardedGroup<?> definition, boolean host, Consumer<ShardGroups> check) {
         RoutedService service = new RoutedService(context, definition, host, check);
-        var unused = service.node.refused().thenCompose(service::closeShards);
+        var _ = service.node.refused().thenCompose(service::closeShards);
         service.node.start();
         return service;
     }
@@ -349,7 +349,7 @@ public final class RoutedService implements ShardedService, HoldAccess, DataAcce
         AtomicInteger missing = new AtomicInteger(replies.size());
         // Unlike allOf, this fails at the first failure, and does not wrap it.
         for (CompletableFuture<R> reply : replies) {
-            var unused = reply.whenComplete((value, failure) -> {
+            var _ = reply.whenComplete((value, failure) -> {
                 if (failure != null) {
                     all.completeExceptionally(failure);
                 } else if (missing.decrementAndGet() == 0) {
@@ -358,7 +358,7 @@ public final class RoutedService implements ShardedService, HoldAccess, DataAcce
                 }
             });
         }
-        var unused = all.whenComplete((value, failure) -> replies.forEach(reply -> reply.cancel(false)));
+        var _ = all.whenComplete((value, failure) -> replies.forEach(reply -> reply.cancel(false)));
         return all;
     }
 
@@ -432,7 +432,7 @@ public final class RoutedService implements ShardedService, HoldAccess, DataAcce
 
     @Override
     public void later(long delayNanos, Runnable task) {
-        var unused = context.scheduler().schedule(delayNanos, task);
+        var _ = context.scheduler().schedule(delayNanos, task);
     }
 
     @Override

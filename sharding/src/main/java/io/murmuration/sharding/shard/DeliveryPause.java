@@ -87,7 +87,7 @@ public final class DeliveryPause {
 
     private List<Report> remember(UUID id, List<Report> reports) {
         synchronized (started) {
-            List<Report> first = started.computeIfAbsent(id, unused -> reports);
+            List<Report> first = started.computeIfAbsent(id, _ -> reports);
             if (started.size() > Pauses.KEPT) {
                 started.remove(started.keySet().iterator().next());
             }

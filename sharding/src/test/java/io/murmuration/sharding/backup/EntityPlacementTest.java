@@ -115,14 +115,14 @@ final class EntityPlacementTest {
 
     record Id(String text) {
         Id {
-            var unused = UUID.fromString(text);
+            var _ = UUID.fromString(text);
         }
     }
 
     record Payment(Id tenant, Id account, String currency, String mail, long cents, Locale language)
             implements Command<Long> {
         Payment {
-            var unused = Currency.getInstance(currency);
+            var _ = Currency.getInstance(currency);
             Objects.checkIndex(mail.indexOf('@'), mail.length());
             Objects.checkIndex(99, cents);
         }

@@ -49,7 +49,7 @@ final class ServiceMetersTest {
 
     @Test
     void exportsTheSameFewSeriesForAnyNumberOfNodes() {
-        var unused = refreshAt(0);
+        var _ = refreshAt(0);
         reads.get(0).complete(placement());
 
         assertThat(registry.getMeters()).hasSize(14);

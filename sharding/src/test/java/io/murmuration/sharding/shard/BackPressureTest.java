@@ -126,7 +126,7 @@ final class BackPressureTest implements ShardClients {
             for (int orders = 0; orders < 24; orders++) {
                 List<Integer> route = new ArrayList<>(List.of(2 + random.nextInt(2)));
                 random.ints(8, 0, middle).forEach(route::add);
-                var unused = order(route, seed % 3 == 0, 1);
+                var _ = order(route, seed % 3 == 0, 1);
             }
             step();
             assertThat(fullest()).isLessThan(3 * LIMIT);

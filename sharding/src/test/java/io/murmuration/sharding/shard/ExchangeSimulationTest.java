@@ -157,7 +157,7 @@ class ExchangeSimulationTest {
         private void act() {
             if (chance(45)) {
                 Debit debit = new Debit(account(), ++transfers, account(), chance(50));
-                var unused = apply(SERVICE.shardOf(debit), debit);
+                var _ = apply(SERVICE.shardOf(debit), debit);
             }
             if (chance(1)) {
                 shards.get(random.nextInt(SHARDS)).elect();
@@ -282,11 +282,11 @@ class ExchangeSimulationTest {
             Runnable lost = () -> result.completeExceptionally(new NotAppliedException.NoLeader("lost"));
             if (chance(10)) {
                 late.add(() -> {
-                    var unused = apply(shard, command);
+                    var _ = apply(shard, command);
                 });
             }
             if (chance(2) && command instanceof Envelope) {
-                var unused = apply((shard + 1) % SHARDS, command);
+                var _ = apply((shard + 1) % SHARDS, command);
             }
             int loss = command instanceof Envelope ? 10 : 2;
             network.add(() -> {
@@ -294,7 +294,7 @@ class ExchangeSimulationTest {
                     lost.run();
                     return;
                 }
-                var unused = apply(shard, command).whenComplete((reply, failure) -> {
+                var _ = apply(shard, command).whenComplete((reply, failure) -> {
                     Runnable answer = () -> {
                         var ignored = failure == null ? result.complete(reply) : result.completeExceptionally(failure);
                     };
@@ -307,7 +307,7 @@ class ExchangeSimulationTest {
 
         private <R> CompletableFuture<R> apply(int shard, Command<R> command) {
             CompletableFuture<R> result = shards.get(shard).ask(command);
-            var unused = result.whenComplete((reply, failure) -> {
+            var _ = result.whenComplete((reply, failure) -> {
                 if (failure instanceof NotAppliedException.Overloaded) {
                     count("full for " + command.getClass().getSimpleName());
                 } else if (reply instanceof Envelope.Receipt receipt) {

@@ -153,7 +153,7 @@ final class SimulatedShard implements LeaderPort {
             ManagedState.Effect effect = attempt.effect();
             Envelope<?> stored = (Envelope<?>) codec.decode(effect.value());
             Envelope<?> envelope = attempt.fill() > 0 ? stored.withSenderFill(attempt.fill()) : stored;
-            var unused = ((EffectHandler<Object>) group.handlers().get(Envelope.class))
+            var _ = ((EffectHandler<Object>) group.handlers().get(Envelope.class))
                     .handle(envelope, new Delivery(effect.id(), effect.key(), 0, Instant.EPOCH, 1))
                     .whenComplete((receipt, failure) -> {
                         if (failure == null) {

@@ -230,6 +230,7 @@ public final class JvmCluster implements AutoCloseable {
     }
 
     /** Whether the children use the default options. */
+    @SuppressWarnings("ReferenceEquality") // an equal list from the caller is not the default
     synchronized boolean isSmall() {
         return options == SMALL;
     }

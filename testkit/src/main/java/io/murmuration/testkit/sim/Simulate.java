@@ -142,7 +142,7 @@ final class Simulate implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         // Refuses invalid options before any thread starts.
-        var unused = configured(
+        var _ = configured(
                 machine.isSharded()
                         ? SimulatedCluster.of(new Accounts(1).service())
                         : SimulatedCluster.of(Registers.machine()),

@@ -136,7 +136,7 @@ final class GroupSlotTest {
         }
 
         private void next(GroupSlot slot, CompletableFuture<Void> ended) {
-            var unused = add(slot)
+            var _ = add(slot)
                     .thenCompose(sum ->
                             count(slot).thenAccept(seen -> assertThat(seen).isGreaterThanOrEqualTo(sum)))
                     .whenCompleteAsync(

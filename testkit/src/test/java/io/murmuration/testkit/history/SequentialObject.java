@@ -104,20 +104,17 @@ enum SequentialObject {
         @Override
         Object answer(Map<String, Long> values, Question question) {
             String account = question.text("account");
-            switch (question.op()) {
+            return switch (question.op()) {
                 case "open" -> {
                     values.putIfAbsent(account, 0L);
-                    return Map.of("balance", values.get(account));
+                    yield Map.of("balance", values.get(account));
                 }
-                case "read" -> {
-                    return values.containsKey(account)
+                case "read" ->
+                    values.containsKey(account)
                             ? Map.of("balance", values.get(account))
                             : Map.of("rejected", "no-such-account");
-                }
-                default -> {
-                    return pay(values, question);
-                }
-            }
+                default -> pay(values, question);
+            };
         }
 
         @Override

@@ -25,17 +25,6 @@ record Program(String name, Edit edit, Form form) {
     private static final String CODEC = "pekko.serialization.jackson.murmuration-cbor.";
     private static final Pattern CONDITION = Pattern.compile("(?m)^(.*) // (if|unless) ([A-Z_ ]+)$");
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
-    private static final String MIGRATION = """
-            public static class Migration extends JacksonMigration {
-                public int currentVersion() { return %d; }
-                public int supportedForwardVersion() { return 2; }
-                public JsonNode transform(int from, JsonNode json) {
-                    ObjectNode old = (ObjectNode) json;
-                    %s
-                    return old;
-                }
-            }
-            """;
 
     String mainClass() {
         return "com.example." + name + ".App";
@@ -140,7 +129,17 @@ record Program(String name, Edit edit, Form form) {
         if (edit.nesting() == Nesting.SEALED) {
             types.append("sealed interface Holder {} record Held(" + form.name + " held) implements Holder {}\n");
         }
-        return types + (migrates() ? MIGRATION.formatted(form.writesVersion, form.migration) : "");
+        return types + (migrates() ? """
+            public static class Migration extends JacksonMigration {
+                public int currentVersion() { return %d; }
+                public int supportedForwardVersion() { return 2; }
+                public JsonNode transform(int from, JsonNode json) {
+                    ObjectNode old = (ObjectNode) json;
+                    %s
+                    return old;
+                }
+            }
+            """.formatted(form.writesVersion, form.migration) : "");
     }
 
     private String record(String type, String fields, String checks, String amount) {

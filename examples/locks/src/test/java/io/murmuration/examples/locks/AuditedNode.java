@@ -22,7 +22,7 @@ final class AuditedNode {
     public static void main(String[] options) {
         MurmurationNode.run(options, node -> {
             Replica<Locks> locks = node.start(Group.of("locks", Locks.machine()));
-            var unused = Main.serve(node, locks);
+            var _ = Main.serve(node, locks);
             JvmChild.serve(request -> request.equals("leads")
                     ? CompletableFuture.completedFuture(String.valueOf(locks.isLeader()))
                     : request.equals("ready") ? locks.ready().thenApply(done -> "ready") : log(node, locks));

@@ -221,7 +221,7 @@ public final class Calls {
         if (function.counter() != null) {
             // It leaves half of the reads to its caller.
             RowCounter counter = new RowCounter(RowCount.LIMIT_MAX / 2, () -> rows.countRead(0));
-            var unused = new PageScan(source, rows.kinds, cells, range, counter).acrossWithoutGaps(rows::countDeleted);
+            var _ = new PageScan(source, rows.kinds, cells, range, counter).acrossWithoutGaps(rows::countDeleted);
             return function.counter().apply(counter.count(), query);
         }
         Optional<String> next = new PageScan(source, rows.kinds, cells, range, rows.filling(entries, range.limit()))

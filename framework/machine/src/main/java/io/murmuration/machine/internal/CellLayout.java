@@ -93,7 +93,7 @@ public final class CellLayout {
                 kinds.relation(StoredRelations.nameOf(key)).indices().values()) {
             try {
                 if (index.existsIn(version)) {
-                    var unused = index.sortKey(key, value);
+                    var _ = index.sortKey(key, value);
                 }
             } catch (EntityRefused refused) {
                 refusals.accept(index.id, String.valueOf(refused.getMessage()));

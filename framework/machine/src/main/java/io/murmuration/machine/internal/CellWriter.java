@@ -117,7 +117,7 @@ final class CellWriter {
                     replaceEntries(index, cell, before, next);
                 } else if (next != null && (before == null || index.takes(cell.key(), before))) {
                     // No further row may block the build, but one that does remains writable.
-                    var unused = index.sortKey(cell.key(), next);
+                    var _ = index.sortKey(cell.key(), next);
                 }
             }
         }

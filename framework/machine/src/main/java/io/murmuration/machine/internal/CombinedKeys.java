@@ -33,6 +33,6 @@ public final class CombinedKeys {
 
     /** Like {@link Keys#requireValid}, for a key that may have several spellings. */
     public static void requireValid(String key) {
-        var unused = spellingsOf(key);
+        var _ = spellingsOf(key);
     }
 }

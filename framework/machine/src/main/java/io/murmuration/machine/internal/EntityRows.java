@@ -267,7 +267,7 @@ public final class EntityRows implements Rows {
             }
             RangeSpec<?> spec = RangeSpec.of(range);
             RowCounter counter = new RowCounter(limit, () -> countRead(0));
-            var unused = scan(spec, ownTableOf(spec.source()), counter);
+            var _ = scan(spec, ownTableOf(spec.source()), counter);
             return counter.count();
         });
     }
@@ -350,7 +350,7 @@ public final class EntityRows implements Rows {
 
     @Override
     public void delete(Table<?> table, String key) {
-        var unused = guarded(() -> Keys.isValid(key) && write(own(((TableSpec<?>) table).name()), key, null));
+        var _ = guarded(() -> Keys.isValid(key) && write(own(((TableSpec<?>) table).name()), key, null));
     }
 
     private boolean write(Relation table, String key, @Nullable Object row) {

@@ -2,6 +2,7 @@ package io.murmuration.machine.internal;
 
 import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
@@ -28,7 +29,7 @@ public record IndexProgress(String index, long done, long total) {
                     .filter(each -> each.phase() == Catalog.Phase.BUILDING)
                     .forEach(each -> all.add(catalog.progressOf(each, relation, cells)));
         }
-        return all;
+        return Collections.unmodifiableList(all);
     }
 
     /** Describes it to people. */

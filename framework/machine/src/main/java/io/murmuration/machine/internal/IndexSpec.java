@@ -197,7 +197,7 @@ public final class IndexSpec<T, V> implements Index<T, V> {
 
     boolean takes(byte[] cell, Object row) {
         try {
-            var unused = sortKey(cell, row);
+            var _ = sortKey(cell, row);
             return true;
         } catch (RuntimeException refused) {
             return false;

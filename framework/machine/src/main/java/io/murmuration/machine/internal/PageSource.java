@@ -66,7 +66,7 @@ public record PageSource(String kind, String table, String index, String from, S
         Catalog.requireTrusted(cells, kinds.indexId(index));
         RowCounter counter = new RowCounter(RowCount.LIMIT_MAX, () -> {});
         int[] deleted = {0};
-        var unused = new PageScan(this, kinds, cells, range, counter).acrossWithoutGaps(marker -> {
+        var _ = new PageScan(this, kinds, cells, range, counter).acrossWithoutGaps(marker -> {
             if (++deleted[0] > RowCount.LIMIT_MAX) {
                 throw IndexNotReady.unswept();
             }

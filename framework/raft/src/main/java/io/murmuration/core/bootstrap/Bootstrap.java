@@ -14,6 +14,7 @@ import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.time.ProbeRotation;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -209,7 +210,7 @@ public final class Bootstrap {
                     .filter(other -> written.members().named(other).isPresent())
                     .forEach(
                             other -> effects.add(new Send(other, new CreateGroup(written.group(), written.members()))));
-            return effects;
+            return Collections.unmodifiableList(effects);
         }
         return List.of();
     }
@@ -326,7 +327,7 @@ public final class Bootstrap {
                     && (voters.isEmpty() || known.members().votingNodes().contains(from))) {
                 voters = known.members().votingNodes();
             }
-            return effects;
+            return Collections.unmodifiableList(effects);
         }
         if (rpc instanceof Invited invited) {
             Members named = new Members(List.of(), List.of(), List.of(invited.you()));
@@ -339,7 +340,7 @@ public final class Bootstrap {
         // A delayed Found is still valid if it names this node's current incarnation.
         List<Effect> effects = new ArrayList<>(heardOf(found.group(), found.members(), found.members()));
         effects.addAll(answer(from));
-        return effects;
+        return Collections.unmodifiableList(effects);
     }
 
     /**

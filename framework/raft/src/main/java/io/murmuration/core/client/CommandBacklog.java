@@ -2,6 +2,7 @@ package io.murmuration.core.client;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -144,7 +145,7 @@ final class CommandBacklog {
             }
             next.add(command);
         }
-        return next;
+        return Collections.unmodifiableList(next);
     }
 
     /** The first command that is waiting to be sent, or null. */

@@ -6,6 +6,7 @@ import io.murmuration.core.model.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -85,7 +86,7 @@ public final class Lookup {
                 silent.add(next);
             }
         }
-        return asked;
+        return Collections.unmodifiableList(asked);
     }
 
     /** Records a round of probes that the caller has chosen. */

@@ -4,6 +4,7 @@ import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.RouteProbe;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -110,7 +111,7 @@ public final class RouteFinder {
         if (probing && endRound(now, out)) {
             timedOut = false;
             wakeAt = Deadline.after(now, tNanos / 2);
-            return out;
+            return Collections.unmodifiableList(out);
         }
         if (now - usedAt >= IDLE_MAX * tNanos || client.isClosed()) {
             drop("they have ended", now, out);
@@ -127,7 +128,7 @@ public final class RouteFinder {
         } else {
             wakeAt = dueAt == Deadline.NEVER ? dueAt : Deadline.earlier(dueAt, Deadline.after(now, tNanos));
         }
-        return out;
+        return Collections.unmodifiableList(out);
     }
 
     private void startRound(long now) {
@@ -156,7 +157,7 @@ public final class RouteFinder {
                 goDirect(probe.last(), now, out);
             }
         }
-        return out;
+        return Collections.unmodifiableList(out);
     }
 
     private void goDirect(String leader, long now, List<Effect> out) {

@@ -2,6 +2,7 @@ package io.murmuration.core.log;
 
 import io.murmuration.core.model.Peer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Invites the learners that have not replied yet, because they may not know that they were added. Not thread-safe. */
@@ -33,6 +34,6 @@ final class LearnerInvitations {
                 silent.add(learner);
             }
         }
-        return silent;
+        return Collections.unmodifiableList(silent);
     }
 }

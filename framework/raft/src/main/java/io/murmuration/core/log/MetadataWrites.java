@@ -5,6 +5,7 @@ import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -56,7 +57,7 @@ final class MetadataWrites {
         if (lineageDue) {
             records.add(lineageRecord());
         }
-        return records;
+        return Collections.unmodifiableList(records);
     }
 
     /** The records to write before a base. */

@@ -20,7 +20,7 @@ final class QuiescenceModelTest {
     private static final ElectionSettings QUIESCENT = new ElectionSettings(Rig.T, 0, OptionalInt.empty(), true);
     private static final ElectionSettings LEASES = new ElectionSettings(Rig.T, 0, OptionalInt.of(0), true);
 
-    private enum Misfortune {
+    enum Misfortune {
         CRASH,
         MUTE,
         DEAF,

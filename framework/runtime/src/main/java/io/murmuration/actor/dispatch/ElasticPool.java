@@ -341,7 +341,7 @@ public final class ElasticPool extends AbstractExecutorService {
                 if (waiting == null) {
                     return;
                 }
-                var unused = waiting.fork();
+                var _ = waiting.fork();
             }
         }
     }

@@ -425,7 +425,7 @@ public final class EventLoop implements Executor {
             step.set(odd);
             runSafely(next);
             // User code may leave the interrupt flag set, which would close the next socket that this thread writes to.
-            boolean unused = Thread.interrupted();
+            var _ = Thread.interrupted();
             return step.compareAndSet(odd, odd + 1);
         }
     }

@@ -90,7 +90,7 @@ public final class PendingResult {
 
     /** Runs the action, on the caller's thread, if the caller abandons the result. */
     public void whenAbandoned(Runnable action) {
-        var unused = future.whenComplete((value, failure) -> {
+        var _ = future.whenComplete((value, failure) -> {
             if (!claimed.get()) {
                 action.run();
             }

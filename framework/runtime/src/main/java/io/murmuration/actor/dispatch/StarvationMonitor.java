@@ -99,7 +99,7 @@ public final class StarvationMonitor implements Extension {
         public StarvationMonitor createExtension(ActorSystem<?> system) {
             StarvationMonitor monitor = new StarvationMonitor(system);
             // The checks end with the scheduler.
-            var unused = StallChecks.schedule(system.classicSystem().scheduler(), CHECK_INTERVAL, monitor::check);
+            var _ = StallChecks.schedule(system.classicSystem().scheduler(), CHECK_INTERVAL, monitor::check);
             return monitor;
         }
     }

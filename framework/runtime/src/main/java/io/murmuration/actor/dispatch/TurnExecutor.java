@@ -84,7 +84,7 @@ public final class TurnExecutor extends ForwardingExecutor {
             for (Runnable task = next(); task != null; task = next()) {
                 task.run();
                 // One group's fold must not interrupt the next one's.
-                boolean unused = Thread.interrupted();
+                var _ = Thread.interrupted();
             }
             loop.timers().cancel(timer);
         }

@@ -74,7 +74,7 @@ public final class EffectRunner {
         /** Clears an interrupt, so that it cannot reach the thread's next task. */
         synchronized void leave() {
             thread = null;
-            var unused = Thread.interrupted();
+            var _ = Thread.interrupted();
         }
 
         synchronized void interrupt() {
@@ -162,7 +162,7 @@ public final class EffectRunner {
             }
             CompletableFuture<?> result = NestedStages.flatten(stage, executor);
             call.returned.complete(result);
-            var unused = result.whenComplete((value, failure) -> {
+            var _ = result.whenComplete((value, failure) -> {
                 if (wanted.remove(attempt.id()) != null) {
                     done.accept(outcome(attempt.id(), call, value, failure));
                 }
@@ -214,7 +214,7 @@ public final class EffectRunner {
         Call call = wanted.remove(attempt.id());
         if (call != null) {
             call.interrupt();
-            var unused = call.returned.thenAcceptAsync(result -> result.cancel(true), executor);
+            var _ = call.returned.thenAcceptAsync(result -> result.cancel(true), executor);
         }
     }
 

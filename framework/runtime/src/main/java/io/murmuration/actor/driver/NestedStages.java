@@ -32,7 +32,7 @@ public final class NestedStages {
      */
     public static CompletableFuture<@Nullable Object> flatten(CompletionStage<?> stage, Executor executor) {
         NestedStages stages = new NestedStages(executor);
-        var unused = stages.result.whenComplete((value, failure) -> stages.passOnCancellation());
+        var _ = stages.result.whenComplete((value, failure) -> stages.passOnCancellation());
         stages.await(stage, 0);
         return stages.result;
     }
@@ -56,7 +56,7 @@ public final class NestedStages {
             awaited = value;
             passOnCancellation();
             if (stage != null) {
-                var unused = stage.whenComplete((inner, failure) -> {
+                var _ = stage.whenComplete((inner, failure) -> {
                     if (failure == null) {
                         await(inner, depth + 1);
                     } else {

@@ -57,7 +57,7 @@ public record ClientFeed<E>(FeedAccess access, Class<E> type, Codec codec) imple
     public Source<Event<E>, NotUsed> events(int shard, String after) {
         requireShard(shard);
         // An invalid offset fails this call, and not only the stream.
-        var unused = FeedOffset.parse(
+        var _ = FeedOffset.parse(
                 Objects.requireNonNull(after, "The offset is null; use Feed.START for a new consumer."));
         return source(() -> FeedCursor.after(this, shard, after, pageBytes())).map(item -> (Event<E>) item);
     }

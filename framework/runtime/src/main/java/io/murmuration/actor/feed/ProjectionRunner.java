@@ -208,7 +208,7 @@ public final class ProjectionRunner<E> {
             spec.log().info("[{}] stops (its group holds projections)", spec.label(shard));
             halted = worker;
             stopWorker();
-            var unused = workerEnded.thenRun(this::poll);
+            var _ = workerEnded.thenRun(this::poll);
         }
         claimed = owns(known);
         if (!claimed) {

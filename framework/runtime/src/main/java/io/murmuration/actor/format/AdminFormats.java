@@ -54,25 +54,28 @@ final class AdminFormats {
     }
 
     private static void write(BinaryOutput out, AdminRequest adminRequest) {
-        if (adminRequest instanceof AdminRequest.AddMembers add) {
-            out.octet(ADD);
-            out.list(add.nodes(), BinaryOutput::text);
-        } else if (adminRequest instanceof AdminRequest.RemoveMembers remove) {
-            out.octet(REMOVE);
-            out.list(remove.nodes(), BinaryOutput::text);
-        } else if (adminRequest instanceof AdminRequest.SetMembers set) {
-            out.octet(SET);
-            out.list(set.nodes(), BinaryOutput::text);
-        } else if (adminRequest instanceof AdminRequest.ReplaceMember replace) {
-            out.octet(REPLACE);
-            out.text(replace.node());
-        } else if (adminRequest instanceof AdminRequest.TransferLeadership transfer) {
-            out.octet(HAND_OVER);
-            out.optional(transfer.to(), BinaryOutput::text);
-        } else if (adminRequest instanceof AdminRequest.DeleteGroup) {
-            out.octet(DELETE_GROUP);
-        } else {
-            throw new IllegalArgumentException("There is no binary format for the admin request " + adminRequest + ".");
+        switch (adminRequest) {
+            case AdminRequest.AddMembers add -> {
+                out.octet(ADD);
+                out.list(add.nodes(), BinaryOutput::text);
+            }
+            case AdminRequest.RemoveMembers remove -> {
+                out.octet(REMOVE);
+                out.list(remove.nodes(), BinaryOutput::text);
+            }
+            case AdminRequest.SetMembers set -> {
+                out.octet(SET);
+                out.list(set.nodes(), BinaryOutput::text);
+            }
+            case AdminRequest.ReplaceMember replace -> {
+                out.octet(REPLACE);
+                out.text(replace.node());
+            }
+            case AdminRequest.TransferLeadership transfer -> {
+                out.octet(HAND_OVER);
+                out.optional(transfer.to(), BinaryOutput::text);
+            }
+            case AdminRequest.DeleteGroup _ -> out.octet(DELETE_GROUP);
         }
     }
 
@@ -90,23 +93,27 @@ final class AdminFormats {
     }
 
     private static void write(BinaryOutput out, AdminResponse response) {
-        if (response instanceof AdminResponse.Completed settled) {
-            out.octet(SETTLED);
-            ModelFormat.write(out, settled.members());
-        } else if (response instanceof AdminResponse.InProgress underway) {
-            out.octet(UNDERWAY);
-            out.text(underway.how());
-        } else if (response instanceof AdminResponse.Declined declined) {
-            out.octet(DECLINED);
-            out.text(declined.why());
-        } else if (response instanceof AdminResponse.NotLeader notLeader) {
-            out.octet(NOT_LEADER);
-            out.optional(notLeader.leader(), BinaryOutput::text);
-        } else if (response instanceof AdminResponse.TicketIssued asked) {
-            out.octet(STILL_WANTED);
-            write(out, asked.ticket());
-        } else {
-            throw new IllegalArgumentException("There is no binary format for the admin result " + response + ".");
+        switch (response) {
+            case AdminResponse.Completed settled -> {
+                out.octet(SETTLED);
+                ModelFormat.write(out, settled.members());
+            }
+            case AdminResponse.InProgress underway -> {
+                out.octet(UNDERWAY);
+                out.text(underway.how());
+            }
+            case AdminResponse.Declined declined -> {
+                out.octet(DECLINED);
+                out.text(declined.why());
+            }
+            case AdminResponse.NotLeader notLeader -> {
+                out.octet(NOT_LEADER);
+                out.optional(notLeader.leader(), BinaryOutput::text);
+            }
+            case AdminResponse.TicketIssued asked -> {
+                out.octet(STILL_WANTED);
+                write(out, asked.ticket());
+            }
         }
     }
 

@@ -107,7 +107,7 @@ public final class BackupFormat {
     public static InputStream openSnapshot(Path file) throws IOException {
         InputStream in = open(file);
         try {
-            var unused = header(in, file);
+            var _ = header(in, file);
             return in;
         } catch (IOException unusable) {
             in.close();

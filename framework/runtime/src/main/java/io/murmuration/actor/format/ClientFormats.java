@@ -253,27 +253,28 @@ final class ClientFormats {
     }
 
     static void write(BinaryOutput out, Reply reply) {
-        if (reply instanceof Reply.Replied replied) {
-            out.octet(REPLIED);
-            ModelFormat.write(out, replied.value());
-        } else if (reply instanceof Reply.Declined declined) {
-            out.octet(declined.value() == null ? DECLINED : DECLINED_WITH_VALUE);
-            out.text(declined.reason());
-            if (declined.value() != null) {
-                ModelFormat.write(out, declined.value());
+        switch (reply) {
+            case Reply.Replied replied -> {
+                out.octet(REPLIED);
+                ModelFormat.write(out, replied.value());
             }
-        } else if (reply instanceof Reply.Aborted aborted) {
-            out.octet(ABORTED);
-            writeAborted(out, aborted);
-        } else if (reply instanceof Reply.Unencodable unencodable) {
-            out.octet(UNENCODABLE);
-            out.text(unencodable.why());
-        } else if (reply instanceof Reply.SessionUnknown) {
-            out.octet(SESSION_UNKNOWN);
-        } else if (reply instanceof Reply.Forgotten) {
-            out.octet(FORGOTTEN);
-        } else {
-            throw new IllegalArgumentException("There is no binary format for the reply " + reply + ".");
+            case Reply.Declined declined -> {
+                out.octet(declined.value() == null ? DECLINED : DECLINED_WITH_VALUE);
+                out.text(declined.reason());
+                if (declined.value() != null) {
+                    ModelFormat.write(out, declined.value());
+                }
+            }
+            case Reply.Aborted aborted -> {
+                out.octet(ABORTED);
+                writeAborted(out, aborted);
+            }
+            case Reply.Unencodable unencodable -> {
+                out.octet(UNENCODABLE);
+                out.text(unencodable.why());
+            }
+            case Reply.SessionUnknown _ -> out.octet(SESSION_UNKNOWN);
+            case Reply.Forgotten _ -> out.octet(FORGOTTEN);
         }
     }
 

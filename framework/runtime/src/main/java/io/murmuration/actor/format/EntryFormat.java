@@ -172,61 +172,69 @@ final class EntryFormat {
     }
 
     private static void write(BinaryOutput out, Payload payload) {
-        if (payload instanceof Payload.Proposed proposed) {
-            out.octet(PROPOSED);
-            out.number(proposed.session());
-            out.number(proposed.sequence());
-            out.number(proposed.lowest());
-            ModelFormat.write(out, proposed.command());
-        } else if (payload instanceof Payload.Evaluated evaluated) {
-            out.octet(EVALUATED);
-            write(out, evaluated.original());
-            out.bytes(evaluated.result());
-        } else if (payload instanceof Payload.NoOp) {
-            out.octet(NO_OP);
-        } else if (payload instanceof Payload.OpenSession open) {
-            out.octet(OPEN_SESSION);
-            out.uuid(open.gatewayId());
-            out.text(open.node());
-        } else if (payload instanceof Payload.MembersSet set) {
-            out.octet(ModelFormat.hasFeatureLevel(set.members()) ? MEMBERS_SET_WITH_LEVEL : MEMBERS_SET);
-            ModelFormat.writeWithLevel(out, set.members());
-        } else if (payload instanceof Payload.Tick) {
-            out.octet(TICK);
-        } else if (payload instanceof Payload.Resume resume) {
-            out.octet(RESUME);
-            out.text(resume.queue());
-        } else if (payload instanceof Payload.Held held) {
-            out.octet(HELD);
-            write(out, held.original());
-            ManagedStateFormat.write(out, held.hold());
-        } else if (payload instanceof Payload.EffectCompleted completed) {
-            out.octet(kindOf(completed));
-            out.text(completed.key());
-            out.uuid(completed.id());
-            out.optional(completed.result(), ModelFormat::write);
-            if (completed.receiver() != null) {
-                out.uuid(completed.receiver().group());
-                out.number(completed.receiver().index());
+        switch (payload) {
+            case Payload.Proposed proposed -> {
+                out.octet(PROPOSED);
+                out.number(proposed.session());
+                out.number(proposed.sequence());
+                out.number(proposed.lowest());
+                ModelFormat.write(out, proposed.command());
             }
-        } else if (payload instanceof Payload.SchemaChanged changed) {
-            out.octet(SCHEMA_CHANGED);
-            out.text(changed.change());
-        } else if (payload instanceof Payload.RetentionSet set) {
-            out.octet(RETENTION_SET);
-            ManagedStateFormat.write(out, set.retention());
-        } else if (payload instanceof Payload.HoldReport report) {
-            out.octet(HOLD_REPORT);
-            out.number(report.request());
-            out.text(report.leader());
-            out.octet(report.setting());
-            out.list(report.running(), BinaryOutput::uuid);
-        } else if (payload instanceof Payload.Aborted aborted) {
-            out.octet(ABORTED);
-            write(out, aborted.original());
-            ClientFormats.writeAborted(out, aborted.reply());
-        } else {
-            throw new IllegalArgumentException("There is no binary format for the payload " + payload + ".");
+            case Payload.Evaluated evaluated -> {
+                out.octet(EVALUATED);
+                write(out, evaluated.original());
+                out.bytes(evaluated.result());
+            }
+            case Payload.NoOp _ -> out.octet(NO_OP);
+            case Payload.OpenSession open -> {
+                out.octet(OPEN_SESSION);
+                out.uuid(open.gatewayId());
+                out.text(open.node());
+            }
+            case Payload.MembersSet set -> {
+                out.octet(ModelFormat.hasFeatureLevel(set.members()) ? MEMBERS_SET_WITH_LEVEL : MEMBERS_SET);
+                ModelFormat.writeWithLevel(out, set.members());
+            }
+            case Payload.Tick _ -> out.octet(TICK);
+            case Payload.Resume resume -> {
+                out.octet(RESUME);
+                out.text(resume.queue());
+            }
+            case Payload.Held held -> {
+                out.octet(HELD);
+                write(out, held.original());
+                ManagedStateFormat.write(out, held.hold());
+            }
+            case Payload.EffectCompleted completed -> {
+                out.octet(kindOf(completed));
+                out.text(completed.key());
+                out.uuid(completed.id());
+                out.optional(completed.result(), ModelFormat::write);
+                if (completed.receiver() != null) {
+                    out.uuid(completed.receiver().group());
+                    out.number(completed.receiver().index());
+                }
+            }
+            case Payload.SchemaChanged changed -> {
+                out.octet(SCHEMA_CHANGED);
+                out.text(changed.change());
+            }
+            case Payload.RetentionSet set -> {
+                out.octet(RETENTION_SET);
+                ManagedStateFormat.write(out, set.retention());
+            }
+            case Payload.HoldReport report -> {
+                out.octet(HOLD_REPORT);
+                out.number(report.request());
+                out.text(report.leader());
+                out.octet(report.setting());
+                out.list(report.running(), BinaryOutput::uuid);
+            }
+            case Payload.Aborted aborted -> {
+                out.octet(ABORTED);
+                write(out, aborted.original());
+                ClientFormats.writeAborted(out, aborted.reply());
+            }
         }
     }
 

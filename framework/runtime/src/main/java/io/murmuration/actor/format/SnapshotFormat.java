@@ -157,7 +157,7 @@ public final class SnapshotFormat {
             RestorePoint start = wellFormed(ModelFormat::restorePoint, in);
             return new Head(start.groupId(new UUID(0, 0)), start.last(), start.members(Members.NONE));
         }
-        var unused = held(in.version(), in);
+        var _ = held(in.version(), in);
         return wellFormed(SnapshotFormat::headAfterVersion, in);
     }
 

@@ -18,7 +18,7 @@ public record DeletionProgress(
 
     /** Called when the group has stopped on this node. */
     public void end() {
-        var unused = erased.whenComplete((done, failure) -> {
+        var _ = erased.whenComplete((done, failure) -> {
             if (failure == null) {
                 ended.complete(null);
             } else {

@@ -52,7 +52,7 @@ final class DeletionRequest {
         Duration activationTimeout =
                 settings.featureLevelMax() < FeatureLevel.LINEAGE ? Duration.ZERO : settings.askTimeout();
         DeletionRequest request = new DeletionRequest(handle, adminRequests, callers, timeout, activationTimeout);
-        var unused = handle.deletion().ended().whenCompleteAsync((done, failure) -> request.end(failure), callers);
+        var _ = handle.deletion().ended().whenCompleteAsync((done, failure) -> request.end(failure), callers);
         request.sendWhenActive();
         return request.result.minimalCompletionStage();
     }
@@ -67,7 +67,7 @@ final class DeletionRequest {
             return;
         }
         if (handle.featureLevel().getAsInt() >= FeatureLevel.LINEAGE) {
-            var unused = adminRequests
+            var _ = adminRequests
                     .apply(new AdminRequest.DeleteGroup(), Duration.ofNanos(Math.max(1, deadline - now)))
                     .whenComplete((never, failure) -> {
                         if (!handle.deletion().committed().isDone()) {
@@ -79,11 +79,11 @@ final class DeletionRequest {
                     + " is active, and this replica has not seen its activation. Call explain() on this node and on"
                     + " the leader."));
         } else {
-            var unused = handle.gateway().schedule(() -> callers.execute(this::sendWhenActive), POLL_NANOS);
+            var _ = handle.gateway().schedule(() -> callers.execute(this::sendWhenActive), POLL_NANOS);
         }
     }
 
     private void end(@Nullable Throwable failure) {
-        var unused = failure == null ? result.complete(null) : result.completeExceptionally(failure);
+        var _ = failure == null ? result.complete(null) : result.completeExceptionally(failure);
     }
 }

@@ -113,7 +113,7 @@ public sealed class GatewayClient implements GroupClient, HoldAccess, DataAccess
                 readiness.set(null);
                 ready.completeExceptionally(new IllegalStateException(failure.getMessage()));
             } else {
-                var unused = submitter
+                var _ = submitter
                         .port()
                         .schedule(
                                 () -> probeUntilReady(ready),
@@ -291,7 +291,7 @@ public sealed class GatewayClient implements GroupClient, HoldAccess, DataAccess
 
     @Override
     public void later(long delayNanos, Runnable task) {
-        var unused = submitter.port().schedule(() -> submitter.callers().execute(task), delayNanos);
+        var _ = submitter.port().schedule(() -> submitter.callers().execute(task), delayNanos);
     }
 
     @Override

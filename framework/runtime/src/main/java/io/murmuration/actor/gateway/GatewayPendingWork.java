@@ -94,18 +94,16 @@ record GatewayPendingWork(
 
     private CompletionStage<Void> change(Kind kind, String target, Duration timeout) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        var unused = submitter
-                .intervene(new SystemCommand(kind, target), timeout)
-                .whenComplete((done, failure) -> {
-                    if (failure == null) {
-                        var ignored = catchUp.apply(CATCH_UP).whenComplete((read, late) -> result.complete(null));
-                    } else {
-                        result.completeExceptionally(
-                                failure instanceof NotAppliedException.Rejected rejected
-                                        ? new DeclinedException(rejected.reason())
-                                        : failure);
-                    }
-                });
+        var _ = submitter.intervene(new SystemCommand(kind, target), timeout).whenComplete((done, failure) -> {
+            if (failure == null) {
+                var ignored = catchUp.apply(CATCH_UP).whenComplete((read, late) -> result.complete(null));
+            } else {
+                result.completeExceptionally(
+                        failure instanceof NotAppliedException.Rejected rejected
+                                ? new DeclinedException(rejected.reason())
+                                : failure);
+            }
+        });
         return result;
     }
 }

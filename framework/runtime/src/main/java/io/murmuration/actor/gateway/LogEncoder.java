@@ -40,6 +40,7 @@ public final class LogEncoder implements CommandEncoder, ValueCodec.Source {
         return prepare(key, command);
     }
 
+    @SuppressWarnings("ReferenceEquality") // each machine and node has its own codec
     <R> Prepared<R> prepare(@Nullable String key, Command<R> command) {
         if (command instanceof Prepared<R> prepared) {
             RequestSubmitter.require(prepared.codec() == codec, "The command was encoded for another machine or node.");

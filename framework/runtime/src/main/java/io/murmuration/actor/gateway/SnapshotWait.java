@@ -54,7 +54,7 @@ final class SnapshotWait {
         Future<?> deadline = gateway.schedule(
                 () -> waiter.result().completeExceptionally(late.get()),
                 TimeUnit.NANOSECONDS.convert(timeout) - (gateway.nanos() - start));
-        var unused = waiter.result().whenComplete((value, failure) -> deadline.cancel(false));
+        var _ = waiter.result().whenComplete((value, failure) -> deadline.cancel(false));
         gateway.tell(waiter);
     }
 }

@@ -242,7 +242,7 @@ public final class GroupActor implements ReplicaLifecycle.Host {
 
     @Override
     public void deletionEnded(@Nullable Throwable failure) {
-        var unused = failure == null
+        var _ = failure == null
                 ? deletion.erased().complete(null)
                 : deletion.erased().completeExceptionally(failure);
     }

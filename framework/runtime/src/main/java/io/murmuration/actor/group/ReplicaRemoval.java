@@ -23,7 +23,7 @@ public final class ReplicaRemoval {
         return Behaviors.setup(context -> {
             context.setLoggerName(ReplicaRemoval.class);
             context.getLog().info("[{}/{}] replica is being removed", group, settings.node());
-            var unused = ReplicaEraser.spawn(context, group, settings, reason);
+            var _ = ReplicaEraser.spawn(context, group, settings, reason);
             ActorSystem<?> system = context.getSystem();
             var unusedStage = erased.thenRun(() -> NodeReplayMismatches.erased(system, group));
             return waiting(erased, false);
@@ -36,7 +36,7 @@ public final class ReplicaRemoval {
                         GroupMessage.Stop.class, stop -> erased.isDone() ? Behaviors.stopped() : waiting(erased, true))
                 .onMessage(GroupMessage.Erased.class, ended -> {
                     Throwable failure = ended.failure();
-                    var unused = failure == null ? erased.complete(null) : erased.completeExceptionally(failure);
+                    var _ = failure == null ? erased.complete(null) : erased.completeExceptionally(failure);
                     return stopped ? Behaviors.stopped() : Behaviors.same();
                 })
                 .build();

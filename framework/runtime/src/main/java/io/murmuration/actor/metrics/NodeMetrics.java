@@ -121,7 +121,7 @@ public final class NodeMetrics implements Extension {
     /** Exports to a registry whose gauges are updated periodically. */
     public synchronized void bindTo(MeterRegistry registry) {
         if (bindOnDemand(registry)) {
-            var unused = refresh();
+            var _ = refresh();
             if (!periodic) {
                 periodic = true;
                 scheduleSample();
@@ -172,7 +172,7 @@ public final class NodeMetrics implements Extension {
 
     private void later(long millis, Runnable task) {
         try {
-            var unused = thread.schedule(task, millis, TimeUnit.MILLISECONDS);
+            var _ = thread.schedule(task, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException terminated) {
             // The meters have been removed.
         }

@@ -236,7 +236,7 @@ final class LinkActor {
                 .dispatchers()
                 .lookup(DispatcherSelector.fromConfig("murmuration.lookup-dispatcher"));
         String host = at.address().substring(0, at.address().lastIndexOf(':')).replaceAll("[\\[\\]]", "");
-        var unused = CompletableFuture.runAsync(
+        var _ = CompletableFuture.runAsync(
                 () -> from.dial(at.address(), new InetSocketAddress(host, at.port()), other.incarnation()), blocking);
     }
 }

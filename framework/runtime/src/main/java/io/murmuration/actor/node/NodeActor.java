@@ -445,13 +445,12 @@ final class NodeActor {
                     return Behaviors.same();
                 })
                 .onMessage(StopAll.class, again -> {
-                    var unused =
-                            all.whenComplete((done, never) -> again.stopped().complete(null));
+                    var _ = all.whenComplete((done, never) -> again.stopped().complete(null));
                     return Behaviors.same();
                 })
                 .onMessage(Stuck.class, this::stuck)
                 .onSignal(Terminated.class, terminated -> {
-                    String unused = remove(terminated);
+                    var _ = remove(terminated);
                     return stopping(all);
                 })
                 .build();

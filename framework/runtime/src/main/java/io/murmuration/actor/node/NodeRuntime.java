@@ -180,7 +180,7 @@ public final class NodeRuntime {
 
     /** Throws what {@link #place} would for the group's types and this node's settings. */
     public void requireStartable(Group<?> group) {
-        var unused = checked(group);
+        var _ = checked(group);
         requireSettings(group, placedSettings(null));
     }
 
@@ -310,7 +310,7 @@ public final class NodeRuntime {
         CompletableFuture<Void> erased = new CompletableFuture<>();
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         CompletableFuture<GatewayHandle> refused = new CompletableFuture<>();
-        var unused = erased.whenComplete((done, failure) -> actor.tell(new NodeActor.StopGroup(group, stopped)));
+        var _ = erased.whenComplete((done, failure) -> actor.tell(new NodeActor.StopGroup(group, stopped)));
         actor.tell(new NodeActor.StartGroup(
                 group,
                 settings.dispatcher(),

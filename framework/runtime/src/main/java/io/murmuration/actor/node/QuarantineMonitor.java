@@ -212,7 +212,7 @@ final class QuarantineMonitor extends AbstractActorWithTimers {
                 .map(replica -> replica.status().toCompletableFuture())
                 .toList();
         ActorRef me = getSelf();
-        var unused = CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+        var _ = CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((all, failure) -> {
                     List<Status> known = asked.stream()
                             .filter(one -> !one.isCompletedExceptionally())

@@ -2,6 +2,7 @@ package io.murmuration.actor.node;
 
 import io.murmuration.actor.transport.HostPort;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -277,7 +278,7 @@ final class QuarantinePolicy {
                     && cutOff.size() == reached.size()
                     && cutOff.get(0).compareTo(reached.first()) < 0;
             if (cutOff.size() > reached.size() || losesTie) {
-                return cutOff;
+                return Collections.unmodifiableList(cutOff);
             }
         }
         return List.of();

@@ -141,7 +141,7 @@ public final class SettingsCheck {
         for (String id : DISPATCHERS) {
             try {
                 if (config.hasPath(id)) {
-                    var unused = system.classicSystem().dispatchers().lookup(id);
+                    var _ = system.classicSystem().dispatchers().lookup(id);
                 }
             } catch (ConfigurationException | ConfigException | IllegalArgumentException unusable) {
                 throw new IllegalArgumentException(

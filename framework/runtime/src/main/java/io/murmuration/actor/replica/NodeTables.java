@@ -87,7 +87,7 @@ public final class NodeTables implements Extension {
         engineBytes = bytes - heapBytes;
 
         // Pekko runs the later callback first, so the tables are closed before the directory is unlocked.
-        var unused = MurmurationStorage.get(system);
+        var _ = MurmurationStorage.get(system);
         keyBytes = changes == null ? 0 : keyBytesOf(config);
         system.classicSystem().registerOnTermination(this::close);
     }

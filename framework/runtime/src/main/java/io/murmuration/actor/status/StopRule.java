@@ -4,6 +4,7 @@ import io.murmuration.ReplicaRole;
 import io.murmuration.actor.status.NodeReport.ReplicaReport;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -115,7 +116,7 @@ public final class StopRule {
         if (own != null) {
             blockers.addAll(EntityCheck.blockers(own, reports.values()));
         }
-        return blockers;
+        return Collections.unmodifiableList(blockers);
     }
 
     /** Holds every other node, whichever groups it has, because the next step of the rollout would fail alike. */

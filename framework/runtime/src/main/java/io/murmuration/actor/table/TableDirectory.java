@@ -12,6 +12,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -307,7 +308,7 @@ public final class TableDirectory implements TableFiles {
         } catch (NoSuchFileException missing) {
             return List.of();
         }
-        return entries;
+        return Collections.unmodifiableList(entries);
     }
 
     /** Makes a directory's entries durable, except on Windows, which cannot open one. */

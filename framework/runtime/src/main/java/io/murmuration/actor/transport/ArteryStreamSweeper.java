@@ -91,7 +91,7 @@ public final class ArteryStreamSweeper extends AbstractActorWithTimers {
                         RestartSettings.create(INTERVAL, INTERVAL, 0),
                         () -> Source.single(true).concat(Source.never()))
                 .wireTap(Flow.of(Boolean.class).take(0).to(Sink.ignore()));
-        var unused = decorateDecoy
+        var _ = decorateDecoy
                 .apply(decoy)
                 .runForeach(
                         element -> self.tell(new DecoyRuns(materializer, DECOY_SEARCHES), ActorRef.noSender()),

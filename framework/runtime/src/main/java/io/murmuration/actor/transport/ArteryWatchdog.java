@@ -71,7 +71,7 @@ public final class ArteryWatchdog extends AbstractActorWithTimers {
     @Override
     public void preStart() {
         getTimers().startTimerWithFixedDelay(Tick.class, new Tick(), TICK);
-        var unused = connectionsTo(""); // Reports a LinkageError now, and not in the first partition.
+        var _ = connectionsTo(""); // Reports a LinkageError now, and not in the first partition.
     }
 
     @Override

@@ -122,7 +122,7 @@ public final class Link {
     /** Sends a control frame: a greeting, a ping or its answer. */
     synchronized void frame(byte[] bytes) {
         if (!closed) {
-            int unused = add(buffer -> buffer.put(bytes));
+            int _ = add(buffer -> buffer.put(bytes));
         }
     }
 

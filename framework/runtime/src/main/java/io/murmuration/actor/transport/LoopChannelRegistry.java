@@ -67,7 +67,7 @@ final class LoopChannelRegistry {
     /** Pekko shuts down a dispatcher that has no actors, and connections arrive before Murmuration has started any. */
     private void keepLoopsRunning() {
         try {
-            var unused = system.systemActorOf(Props.empty().withDispatcher(LOOPS), "murmuration-loops");
+            var _ = system.systemActorOf(Props.empty().withDispatcher(LOOPS), "murmuration-loops");
         } catch (InvalidActorNameException exists) {
             // An earlier connection has started it.
         }

@@ -71,6 +71,7 @@ public final class SelectorMailbox implements MailboxType, ProducesMessageQueue<
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // an unchanged message is the same object
         public void enqueue(ActorRef receiver, Envelope envelope) {
             Envelope redirected = REDIRECTS.attempt(
                     () -> TcpChannel.redirect(envelope, new LoopChannelRegistry(system)::register), () -> envelope);

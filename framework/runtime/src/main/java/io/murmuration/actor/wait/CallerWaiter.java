@@ -50,7 +50,7 @@ final class CallerWaiter extends Waiter {
 
     /** Leaves when the caller cancels or completes the future. */
     void followCaller() {
-        var unused = result.whenComplete((value, failure) -> leave());
+        var _ = result.whenComplete((value, failure) -> leave());
     }
 
     private void leave() {

@@ -125,9 +125,9 @@ final class GuessCheck extends DelegatingDeserializer {
         }
         try {
             if (DAY.matcher(text).matches()) {
-                var unused = LocalDate.parse(text);
+                var _ = LocalDate.parse(text);
             } else if (CLOCK.matcher(text).matches()) {
-                var unused = LocalTime.parse(text);
+                var _ = LocalTime.parse(text);
             }
             return TimeInput.assumingUtc(text).orElse(null);
         } catch (BadValue invalid) {

@@ -40,6 +40,7 @@ public final class InstanceFields {
         return BY_CLASS.get(type);
     }
 
+    @SuppressWarnings("ReferenceEquality") // class loaders have no other equality
     public static boolean isJdk(Class<?> type) {
         ClassLoader loader = type.getClassLoader();
         return loader == null || loader == ClassLoader.getPlatformClassLoader();

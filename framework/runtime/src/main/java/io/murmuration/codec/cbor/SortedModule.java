@@ -93,6 +93,7 @@ public final class SortedModule extends Module {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // an unchanged serializer is the same object
         public JsonSerializer<?> createContextual(SerializerProvider provider, @Nullable BeanProperty property)
                 throws JsonMappingException {
             JsonSerializer<?> contextual = provider.handleSecondaryContextualization(single, property);
@@ -138,6 +139,7 @@ public final class SortedModule extends Module {
          * A collection of one element. An EnumSet stays an EnumSet, because its serializer accepts no other set and
          * must produce the same output as for other sets.
          */
+        @SuppressWarnings("MixedMutabilityReturnType") // a wrapper would not be an EnumSet
         private static Collection<?> only(Object element, Collection<?> all) {
             Collection<?> one = Collections.singleton(element);
             if (all instanceof EnumSet<?> set) {

@@ -334,7 +334,7 @@ public final class Archiver implements Closeable {
     private boolean endIfBroken(TimelineWriter current) throws IOException {
         String why = current.ended();
         if (why != null) {
-            var unused = end(current, why);
+            var _ = end(current, why);
         }
         return why != null;
     }
@@ -389,7 +389,7 @@ public final class Archiver implements Closeable {
         Moment moment = vouched();
         long millis = moment == null ? 0 : Math.max(0, moment.time().toEpochMilli());
         Duration age = Duration.ofNanos(moment == null ? 0 : host.nanos().getAsLong() - moment.nanos());
-        var unused = new Lanes(host.requests()).run(byNode.entrySet(), stopping::get, node -> {
+        var _ = new Lanes(host.requests()).run(byNode.entrySet(), stopping::get, node -> {
             try {
                 host.source()
                         .pin(

@@ -126,7 +126,7 @@ final class BaseDownload {
     /** Deletes the files once the current download has ended. If that fails, the next start deletes them. */
     void discard() {
         discarded = true;
-        var unused = attempt.whenComplete((ended, failure) -> {
+        var _ = attempt.whenComplete((ended, failure) -> {
             try {
                 OwnerFiles.deleteDirectory(directory);
             } catch (IOException undeletable) {

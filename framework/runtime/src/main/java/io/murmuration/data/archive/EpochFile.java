@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -71,7 +72,7 @@ final class EpochFile {
                 }
             }
         }
-        return epochs;
+        return Collections.unmodifiableList(epochs);
     }
 
     private static int checksum(byte[] bytes, int length) {

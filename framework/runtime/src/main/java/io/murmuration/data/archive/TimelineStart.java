@@ -29,7 +29,7 @@ final class TimelineStart {
         List<String> groups = replicas.survey().layout().logs();
         Map<String, Position> found = new ConcurrentHashMap<>();
         Map<String, Unavailable> failures = new ConcurrentHashMap<>();
-        var unused = new Lanes(host.requests()).run(groups, () -> !failures.isEmpty(), group -> {
+        var _ = new Lanes(host.requests()).run(groups, () -> !failures.isEmpty(), group -> {
             try {
                 found.put(group, replicas.locate(host.source(), group, null).position());
             } catch (Unavailable failure) {

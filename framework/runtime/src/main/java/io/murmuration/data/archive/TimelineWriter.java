@@ -54,7 +54,7 @@ final class TimelineWriter implements Closeable {
 
     /** Asks each log for a linearizable index. */
     void locate(Replicas replicas, AtomicBoolean stopping) throws IOException {
-        var unused = new Lanes(host.requests()).run(logs, stopping::get, log -> {
+        var _ = new Lanes(host.requests()).run(logs, stopping::get, log -> {
             log.locate(replicas);
             return false;
         });

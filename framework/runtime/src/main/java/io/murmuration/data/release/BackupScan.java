@@ -37,7 +37,7 @@ record BackupScan(
 
     void run(Path file, Snapshot head) throws IOException {
         try {
-            var unused = release.codec().decodeHead(head.state());
+            var _ = release.codec().decodeHead(head.state());
         } catch (Codec.CodecException unreadable) {
             unreadable("states", unreadable.getMessage());
         }

@@ -104,7 +104,7 @@ final class ScriptedShard {
     private static ScriptedShard built(String state, long firstCount) {
         ScriptedShard file = new ScriptedShard(FeatureLevel.LATEST);
         file.state = state;
-        var unused = new FeedLoader(
+        var _ = new FeedLoader(
                 new FeedOffset(firstCount, file.id.getLeastSignificantBits()),
                 (key, value) -> file.store.apply(new RowTable.Edit(key, 0, value), 1));
         return file.restored();

@@ -268,6 +268,7 @@ class SnapshotFormatTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality") // the block must not be copied
     void keepsTheBlocksOfALargeState() {
         byte[] block = new byte[Blocks.BLOCK_BYTES];
         EncodedState state = new EncodedState(1, "x", Blocks.of(block, block, block));

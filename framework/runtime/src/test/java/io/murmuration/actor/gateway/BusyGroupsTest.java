@@ -102,7 +102,7 @@ class BusyGroupsTest {
             node = BusyGroups.of(kit.system());
             sending("stuck", BusyGroups.WINDOW);
 
-            var unused = fixture.replica.ask(new GatewayFixture.Add(1));
+            var _ = fixture.replica.ask(new GatewayFixture.Add(1));
 
             assertThat(fixture.next("n2", Propose.class).proposals()).hasSize(1);
         } finally {
@@ -118,7 +118,7 @@ class BusyGroupsTest {
 
             GatewayFixture first = busy(kit);
             assertThat(groups.isDense()).isFalse();
-            GatewayFixture unused = busy(kit);
+            var _ = busy(kit);
             assertThat(groups.isDense()).isTrue();
 
             kit.stop(first.gateway);
@@ -219,7 +219,7 @@ class BusyGroupsTest {
 
     private static GatewayFixture busy(ActorTestKit kit) {
         GatewayFixture fixture = new GatewayFixture(kit, new GatewayFixture.TextCodec()).inSession();
-        var unused = fixture.replica.ask(new GatewayFixture.Add(1));
+        var _ = fixture.replica.ask(new GatewayFixture.Add(1));
         fixture.next("n2", Propose.class);
         return fixture;
     }

@@ -144,7 +144,7 @@ class CallerCompletionTest {
             CompletionDispatcher completions = new CompletionDispatcher(CompletionDispatcher.threads(KIT.system()));
             for (int i = 0; i < 12; i++) {
                 PendingResult promise = new PendingResult();
-                CompletionStage<Void> unused = promise.stage().thenAccept(one -> awaitUninterruptibly(end));
+                CompletionStage<Void> _ = promise.stage().thenAccept(one -> awaitUninterruptibly(end));
                 completions.decided(promise, caller -> caller.complete(1L));
             }
 
@@ -167,7 +167,7 @@ class CallerCompletionTest {
         Replica<Long> replica = fixture.faceOf(hangs);
         CountDownLatch end = new CountDownLatch(1);
         try {
-            CompletionStage<Void> unused = replica.status().thenAccept(status -> awaitUninterruptibly(end));
+            CompletionStage<Void> _ = replica.status().thenAccept(status -> awaitUninterruptibly(end));
 
             assertThat(result(replica.status()).role()).isEqualTo("stalled");
         } finally {

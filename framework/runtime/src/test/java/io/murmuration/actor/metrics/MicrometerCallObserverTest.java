@@ -68,7 +68,7 @@ final class MicrometerCallObserverTest {
 
     @Test
     void aWrappedFailureHasTheOutcomeOfItsCause() {
-        var unused = ask();
+        var _ = ask();
 
         call.completeExceptionally(new CompletionException(new NotAppliedException.Closed("stopping")));
 

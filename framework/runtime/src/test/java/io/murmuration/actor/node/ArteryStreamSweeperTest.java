@@ -42,7 +42,7 @@ class ArteryStreamSweeperTest {
     @Test
     void aNodeStopsTheStreamsThatArteryAbandonsAndNoOthers() throws Exception {
         End n1 = end("n1", 0, ABANDONING);
-        Murmuration unused = Murmuration.get(n1.system);
+        var _ = Murmuration.get(n1.system);
         End healthy = end("n2", 0, "").listen();
         n1.knows("n2", healthy);
         n1.sayUntilHeard("n2", healthy, ARTERY);

@@ -60,7 +60,7 @@ final class End {
     }
 
     End listen() {
-        ActorRef<Void> unused = system.systemActorOf(
+        ActorRef<Void> _ = system.systemActorOf(
                 Behaviors.setup(context -> {
                     GroupEndpoints endpoints = new GroupEndpoints(context);
                     endpoints.add("bank");

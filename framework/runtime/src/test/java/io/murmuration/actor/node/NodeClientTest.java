@@ -159,7 +159,7 @@ class NodeClientTest {
                 murmuration.client("bank", Change.class),
                 murmuration.host().join(Group.of("joined", machine), List::of))) {
             CompletionStage<Void> ready = client.ready();
-            var unused = murmuration.stop(client.group());
+            var _ = murmuration.stop(client.group());
 
             assertThat(ready)
                     .failsWithin(Duration.ofSeconds(30))

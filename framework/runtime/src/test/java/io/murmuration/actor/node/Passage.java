@@ -22,7 +22,7 @@ final class Passage implements AutoCloseable {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             exit = free.getLocalPort();
         }
-        var unused = threads.submit(this::take);
+        var _ = threads.submit(this::take);
     }
 
     private boolean take() throws IOException {

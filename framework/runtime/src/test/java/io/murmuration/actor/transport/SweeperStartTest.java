@@ -32,10 +32,10 @@ final class SweeperStartTest {
                 """).withFallback(ConfigFactory.load()));
         CompletableFuture<Void> checked = new CompletableFuture<>();
         // The restarting stage is hidden for a second after the first element.
-        Props props = ArteryStreamSweeper.props(decoy -> decoy.watchTermination(
-                        (unused, end) -> end.whenComplete((done, failure) -> checked.complete(null)))
-                .mapConcat(element -> List.of(true, false))
-                .filter(first -> first ? hide() : reveal()));
+        Props props = ArteryStreamSweeper.props(
+                decoy -> decoy.watchTermination((_, end) -> end.whenComplete((done, failure) -> checked.complete(null)))
+                        .mapConcat(element -> List.of(true, false))
+                        .filter(first -> first ? hide() : reveal()));
         try {
             system.actorOf(props);
             checked.get(60, TimeUnit.SECONDS);

@@ -76,7 +76,7 @@ final class ArchiverRig implements Archiver.Listener, Closeable {
     /** Runs a step after each interval. */
     void rounds(int count) throws IOException {
         for (int i = 0; i < count; i++) {
-            var unused = stepAfter(INTERVAL);
+            var _ = stepAfter(INTERVAL);
         }
     }
 

@@ -284,7 +284,7 @@ class ArchiverTest {
         Duration wait = rig.stepAfter(INTERVAL);
         assertThat(wait).isLessThan(INTERVAL);
         cluster.first.write(10);
-        var unused = rig.stepAfter(wait);
+        var _ = rig.stepAfter(wait);
 
         assertThat(cluster.pins.get("a").indices()).containsEntry("s-0", 41L);
     }

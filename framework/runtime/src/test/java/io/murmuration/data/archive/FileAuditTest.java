@@ -158,14 +158,14 @@ class FileAuditTest {
         Harm.LAST_BYTE.apply(rig.files("s-placement.backup").get(0));
         int rounds = 0;
         for (; reported() > 0 && rounds < 100; rounds++) {
-            var unused = rig.stepAfter(interval);
+            var _ = rig.stepAfter(interval);
         }
         assertThat(rounds).as("rounds that pay for the two files before it").isBetween(10, 14);
 
         work(1);
         List<Path> backups = rig.files("s-placement.backup");
         Harm.DELETED.apply(backups.get(1));
-        var unused = rig.stepAfter(interval);
+        var _ = rig.stepAfter(interval);
         assertThat(reported()).isZero();
     }
 }

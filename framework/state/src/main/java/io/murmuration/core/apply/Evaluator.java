@@ -217,7 +217,7 @@ public final class Evaluator<S> {
     /** Folds a kept change's command again for any observers, because they receive decoded values. */
     void showToObservers(Change kept) {
         if (observed) {
-            var unused = fold(
+            var _ = fold(
                     decode(kept.command(), kept.meta()),
                     kept.meta(),
                     state.foldRules().refusing(kept.refusal()),

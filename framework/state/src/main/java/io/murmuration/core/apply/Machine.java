@@ -17,6 +17,7 @@ import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.StateMachine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -201,7 +202,7 @@ public final class Machine<S> {
             backlog.clear();
             continues = false;
             notices.add(new Effect.Stop(failure));
-            return notices;
+            return Collections.unmodifiableList(notices);
         }
 
         List<Effect> effects = new ArrayList<>(answers.effects());
@@ -221,7 +222,7 @@ public final class Machine<S> {
         if (failure != null) {
             effects.add(new Effect.Stop(failure));
         }
-        return effects;
+        return Collections.unmodifiableList(effects);
     }
 
     /**

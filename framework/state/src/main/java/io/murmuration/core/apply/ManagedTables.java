@@ -199,7 +199,7 @@ public final class ManagedTables {
                         action instanceof Action.Emit && emitted < emitters.size() ? emitters.get(emitted++) : null));
             }
         }
-        return all;
+        return Collections.unmodifiableList(all);
     }
 
     /** A reply that cannot be encoded never stops a replica, so neither may an answer. */

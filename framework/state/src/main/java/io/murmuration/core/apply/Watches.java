@@ -111,6 +111,7 @@ public final class Watches {
     }
 
     /** Whether the state was replaced since the watcher saw it. It may then differ even at the same index. */
+    @SuppressWarnings("ReferenceEquality") // another object stands for a change
     private boolean replaces(Question.Newest known) {
         return source != null && source != known.source();
     }

@@ -67,7 +67,7 @@ final class HealthChecker {
     private void poll(ManagementPort port) {
         CompletableFuture<Optional<Boolean>> before = expectation(port);
         CompletableFuture<Boolean> answer = port.ready();
-        var unused = before.thenCombine(expectation(port), (first, second) -> first.filter(any -> first.equals(second)))
+        var _ = before.thenCombine(expectation(port), (first, second) -> first.filter(any -> first.equals(second)))
                 .thenAcceptBoth(
                         answer,
                         (expected, ready) -> engine.checked(() -> {

@@ -66,7 +66,7 @@ final class LastingFaults extends SteadyRun {
         } else {
             List<Integer> others = new ArrayList<>(others(host));
             for (int links = random.nextBoolean() ? 1 : random.nextInt(1, hosts); links > 0; links--) {
-                damageLink(kind, host, others.remove(random.nextInt(others.size())));
+                damageLink(kind, host, others.remove(/* index */ random.nextInt(others.size())));
             }
         }
     }

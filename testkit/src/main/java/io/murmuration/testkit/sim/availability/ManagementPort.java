@@ -62,7 +62,7 @@ public record ManagementPort(SimEngine engine, Deployment deployment, int host) 
                                     .set(replica.group().name(), JSON.valueToTree(voters)));
                 }
                 boolean moving = deployment.isMoving(replica);
-                var unused = replica.api()
+                var _ = replica.api()
                         .status()
                         .thenAcceptBoth(
                                 replica.api().explain(),

@@ -69,6 +69,7 @@ final class OutcomeChecker {
 
     /** The last state that a node's fold returned, and its hash code at that time. */
     private record Returned(Object state, int hash) {
+        @SuppressWarnings("ReferenceEquality") // it looks for a change within one object
         boolean hasChanged(Object now) {
             return state == now && hash != now.hashCode();
         }
@@ -110,6 +111,7 @@ final class OutcomeChecker {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object needs no comparison
     private void check(SimNode node, Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
         requireUnchanged(node, meta.index(), before, result.state());
         smallReplyCache = node.environment().limits().machine().sessions().bytes() < Sessions.BYTES_MAX

@@ -88,7 +88,7 @@ public final class SimHolds {
                 holds ? Math.max(requestedUntil, engine.now() + 2 * limit + 3 * FaultProfile.SECOND) : requestedUntil;
         for (HoldChange change :
                 HoldChange.start(access, holds, work, Duration.ofNanos(limit), Duration.ofNanos(timeout / 2))) {
-            var unused = change.result()
+            var _ = change.result()
                     .thenAccept(result -> engine.checked(() -> {
                         engine.trace(what + " in shard " + result.shard()
                                 + (result.isComplete() ? ": confirmed" : ": not confirmed"));

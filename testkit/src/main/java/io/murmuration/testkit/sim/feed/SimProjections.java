@@ -25,12 +25,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.helpers.NOPLogger;
 
@@ -153,7 +153,7 @@ public final class SimProjections {
         if (!engine.isCalm() && random().chance(0.08)) {
             boolean rebuilds = random().chance(0.8);
             forgot |= !rebuilds;
-            var unused = admin.change(
+            var _ = admin.change(
                     rebuilds ? Projections.Change.REBUILD : Projections.Change.FORGET,
                     random().pick(List.copyOf(tables.keySet())),
                     shard);
@@ -211,8 +211,10 @@ public final class SimProjections {
     /** A group that was put back from copies keeps its id, so it can judge an offset only until it drops that count. */
     private boolean isTakenForTrimmed(int shard, FeedOffset offset) {
         return shards.get(shard).nodes().stream()
-                .flatMap(node -> Stream.ofNullable(node.machine()))
-                .flatMap(machine -> Stream.ofNullable(machine.appliedState().storedFeed()))
+                .flatMap(node ->
+                        Optional.ofNullable(node.machine())
+                                .map(machine -> machine.appliedState().storedFeed())
+                                .stream())
                 .map(feed -> feed.read(new FeedQuery.ReadEvents(FeedOffset.OLDEST, 0))
                         .after())
                 .anyMatch(first -> first.count() > offset.count() && first.history() >>> 32 == offset.history() >>> 32);
@@ -246,9 +248,9 @@ public final class SimProjections {
         }
         if (name.equals(EVENTS) && projection.notes().standing() == Standing.FORKED) {
             table(name, shard).mayResume = true;
-            var unused = admin.resume(name, shard, false);
+            var _ = admin.resume(name, shard, false);
         } else if (projection.failure().contains("projections rebuild")) {
-            var unused = admin.change(Projections.Change.REBUILD, name, shard);
+            var _ = admin.change(Projections.Change.REBUILD, name, shard);
         }
     }
 

@@ -98,7 +98,7 @@ record OpenLoad(int commands, long nanos, long timeout, int spread) {
                 CompletionStage<?> stage = read
                         ? client.query(new Chores.Show(key), limit)
                         : client.ask(new Chores.Work(key, cluster.profile.foldNanos()), limit);
-                var unused = stage.whenComplete((answer, failure) -> cluster.engine.checked(() ->
+                var _ = stage.whenComplete((answer, failure) -> cluster.engine.checked(() ->
                         tally.ended(group, failure instanceof CompletionException ? failure.getCause() : failure)));
             });
         }

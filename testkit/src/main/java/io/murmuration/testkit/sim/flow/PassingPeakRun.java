@@ -116,7 +116,7 @@ final class PassingPeakRun {
                 OpenLoad.steady(profile, random.nextInt(2, 5), 2 * timeout, timeout, usual.spread());
             case SLOW_COMMAND -> {
                 Chores.Work slow = new Chores.Work(cluster.keys.get(0), lasting / 2);
-                var unused = cluster.client(callers.get(0)).ask(slow, Duration.ofNanos(lasting));
+                var _ = cluster.client(callers.get(0)).ask(slow, Duration.ofNanos(lasting));
                 yield meanwhile;
             }
             case FAILOVER -> {

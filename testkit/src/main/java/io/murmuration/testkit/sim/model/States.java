@@ -80,6 +80,7 @@ public final class States {
     }
 
     /** Makes plain cells equal to others, with as few writes as possible. */
+    @SuppressWarnings("ReferenceEquality") // another object stands for a change
     public static Cells updated(Cells plain, Cells wanted) {
         Deque<Cells.Cell> old = new ArrayDeque<>();
         plain.scan(new byte[0], CellKeys.end(), false, old::add);

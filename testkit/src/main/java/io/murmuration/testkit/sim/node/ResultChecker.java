@@ -247,7 +247,7 @@ final class ResultChecker implements FoldInterceptor {
         Map<UUID, byte[]> owners = new HashMap<>();
         byte[] from = {KeyPrefixes.NO_ENTITY, KeyPrefixes.EFFECT, 0};
         byte[] until = {KeyPrefixes.NO_ENTITY, KeyPrefixes.EFFECT + 1};
-        var unused = node.disk()
+        var _ = node.disk()
                 .tables()
                 .inspect(() -> Optional.ofNullable(States.cells(live).scan(from, until, false, cell -> {
                     owners.put(RowFormat.effect(cell.stored()).id(), RowFormat.owner(cell.stored()));

@@ -57,7 +57,7 @@ final class SimCaller implements Executor {
         SimCall call = asked.call();
         open.add(call);
         Duration left = Duration.ofNanos(Math.max(1, asked.nanos() + call.timeoutNanos - node.nanos()));
-        var unused = stageOf(call, left).whenComplete((value, failure) -> {
+        var _ = stageOf(call, left).whenComplete((value, failure) -> {
             Effect.Answer answer = answering;
             answering = null;
             // The stage would swallow a violation.
@@ -104,8 +104,7 @@ final class SimCaller implements Executor {
         CompletionStage<StateComparison> compared = submitter.call(
                 Duration.ofNanos(verify.timeoutNanos()),
                 at -> new GatewayMessage.Verify(at.askedAt(), at.deadline(), at.outcome(), progress -> {}));
-        var unused = compared.thenApply(
-                        found -> new HashCollector.Result(found.index(), found.hashes(), found.unanswered()))
+        var _ = compared.thenApply(found -> new HashCollector.Result(found.index(), found.hashes(), found.unanswered()))
                 .thenAccept(result -> execute(() -> verify.done().accept(result)));
     }
 

@@ -158,7 +158,7 @@ public final class SimGroupHost implements GroupHost {
             if (failure == null) {
                 node.environment().mismatches(node).remove(group);
             }
-            var unused = failure == null ? erased.complete(null) : erased.completeExceptionally(failure);
+            var _ = failure == null ? erased.complete(null) : erased.completeExceptionally(failure);
         });
         return erased;
     }

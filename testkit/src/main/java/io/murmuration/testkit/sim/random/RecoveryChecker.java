@@ -333,7 +333,7 @@ final class RecoveryChecker {
     private Members members() {
         return group.nodes().stream()
                 .filter(SimNode::leads)
-                .max(Comparator.comparing(
+                .max(Comparator.comparingLong(
                         node -> Objects.requireNonNull(node.log()).fence()))
                 .map(node -> group.checker().configurations().of(node))
                 .orElse(Members.NONE);

@@ -244,7 +244,7 @@ final class Ledger {
     /** Posts to this account, and then the opposite to another one of its tenant. */
     private static Applied<Account, Integer> move(Account it, Rows rows, Post own, String other, Meta meta) {
         Applied<Account, Integer> result = post(it, rows, own, meta);
-        var unused = rows.call(new Post(tenantOf(own.account()) + other, -own.amount(), own.forced()));
+        var _ = rows.call(new Post(tenantOf(own.account()) + other, -own.amount(), own.forced()));
         return result;
     }
 
@@ -259,7 +259,7 @@ final class Ledger {
     }
 
     private static Applied<Account, Integer> close(Account it, Rows rows, Close close, Meta meta) {
-        var unused = rows.call(new Post(tenantOf(close.account()) + ESCROW, it.balance(), true));
+        var _ = rows.call(new Post(tenantOf(close.account()) + ESCROW, it.balance(), true));
         return it.paying() > 0
                 ? Applied.rejectedWith(it, new Declined(close.account()))
                 : Applied.of(it, 0).cancel("hold").delete();

@@ -249,18 +249,18 @@ final class LedgerModel {
             lines.removeIf(line -> !tenantOf(line.account()).equals(statement.tenant()));
             if (statement.credits()) {
                 lines.removeIf(line -> line.amount() < 1);
-                lines.sort(Comparator.comparing(Line::amount));
+                lines.sort(Comparator.comparingInt(Line::amount));
             }
-            return lines;
+            return Collections.unmodifiableList(lines);
         }
         accounts.forEach((key, account) -> lines.add(new Line(key, account.balance())));
         if (query instanceof Richest richest) {
             lines.removeIf(line -> !tenantOf(line.account()).equals(richest.tenant()));
-            lines.sort(Comparator.comparing(Line::amount));
+            lines.sort(Comparator.comparingInt(Line::amount));
             Collections.reverse(lines);
         } else {
             lines.removeIf(line -> !line.account().startsWith(((Accounts) query).tenant() + "/"));
         }
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 }

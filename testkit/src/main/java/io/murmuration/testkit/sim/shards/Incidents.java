@@ -159,7 +159,7 @@ final class Incidents {
             Replica<?> replica =
                     simulation.processOf(leader).groups().replica(leader.group().name());
             if (replica != null) {
-                var unused = replica.admin().members().set(voters, requestTimeout);
+                var _ = replica.admin().members().set(voters, requestTimeout);
             }
         } else {
             drain(process);
@@ -170,7 +170,7 @@ final class Incidents {
         operator.note("drains " + process.name());
         admin(admin -> admin.drain(process.name(), requestTimeout));
         if (process.isUp()) {
-            var unused = process.service().admin().drain(process.name(), requestTimeout);
+            var _ = process.service().admin().drain(process.name(), requestTimeout);
         }
         after(80, () -> admin(admin -> admin.cancelDrain(process.name(), requestTimeout)));
     }
@@ -186,7 +186,7 @@ final class Incidents {
     private void shutDown(SimProcess process) {
         if (process.isUp()) {
             operator.note("shuts " + process.name() + " down");
-            var unused = process.stopService().thenRun(() -> engine.later(0, "", () -> operator.restart(process)));
+            var _ = process.stopService().thenRun(() -> engine.later(0, "", () -> operator.restart(process)));
         }
     }
 
@@ -349,13 +349,13 @@ final class Incidents {
         ShardAdmin admin = process.service().admin();
         Map<Integer, Operator.Backup> files = new TreeMap<>();
         Runnable resume = () -> {
-            var unused = admin.resumeDeliveries(id, requestTimeout).thenAccept(broken -> {
+            var _ = admin.resumeDeliveries(id, requestTimeout).thenAccept(broken -> {
                 if (broken.isEmpty() && era == began) {
                     after(20, () -> restore(files, only));
                 }
             });
         };
-        var unused = admin.pauseDeliveries(id, requestTimeout.multipliedBy(2), requestTimeout)
+        var _ = admin.pauseDeliveries(id, requestTimeout.multipliedBy(2), requestTimeout)
                 .thenRun(() -> download(MAP, files, () -> when(process::isUp, 0, resume)));
     }
 
@@ -371,7 +371,7 @@ final class Incidents {
         if (node == null || replica == null) {
             return;
         }
-        var unused = replica.readIndexed(state -> true, requestTimeout).thenAccept(read -> {
+        var _ = replica.readIndexed(state -> true, requestTimeout).thenAccept(read -> {
             replica.admin().requestSnapshot();
             when(() -> covers(operator.backup(node), read.index()), 10, () -> {
                 files.put(shard, Objects.requireNonNull(operator.backup(node)));

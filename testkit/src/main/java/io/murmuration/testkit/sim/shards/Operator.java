@@ -127,7 +127,7 @@ final class Operator {
     SimNode leader(int shard) {
         return replicas(shard).stream()
                 .filter(SimNode::leads)
-                .max(Comparator.comparing(node -> log(node).last().index()))
+                .max(Comparator.comparingLong(node -> log(node).last().index()))
                 .orElse(null);
     }
 
@@ -216,7 +216,6 @@ final class Operator {
     /** Runs {@code murmuration erase}. */
     void erase(SimNode node) {
         note("erases " + node.label());
-        var unused =
-                simulation.processOf(node).groups().removeReplica(node.group().name(), true);
+        var _ = simulation.processOf(node).groups().removeReplica(node.group().name(), true);
     }
 }

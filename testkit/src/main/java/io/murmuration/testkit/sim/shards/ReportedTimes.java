@@ -55,7 +55,7 @@ final class ReportedTimes {
             for (Instant outside :
                     List.of(interval.earliest().minusMillis(1), interval.until().plusMillis(1))) {
                 try {
-                    var unused = all.covering(outside);
+                    var _ = all.covering(outside);
                 } catch (NotRestorable refused) {
                     follow(String.valueOf(refused.getMessage()));
                 }
@@ -70,7 +70,7 @@ final class ReportedTimes {
             }
         }
         try {
-            var unused = all.latestWithoutLoss();
+            var _ = all.latestWithoutLoss();
         } catch (NotRestorable refused) {
             follow(String.valueOf(refused.getMessage()));
         }
@@ -78,7 +78,7 @@ final class ReportedTimes {
 
     private void follow(String text) throws IOException {
         for (Matcher options = OPTIONS.matcher(text); options.find(); ) {
-            var unused = restore(options.group());
+            var _ = restore(options.group());
             counts.addIf(!text.startsWith("--"), Counted.ADVISED);
         }
     }

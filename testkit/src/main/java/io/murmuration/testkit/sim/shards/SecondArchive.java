@@ -176,7 +176,7 @@ final class SecondArchive implements Closeable {
             try {
                 for (Segment.Part part : file.describe().parts()) {
                     for (Segment.Chunk chunk : part.chunks()) {
-                        var unused = file.entries(chunk);
+                        var _ = file.entries(chunk);
                     }
                 }
             } catch (DamagedFile damaged) {

@@ -261,7 +261,7 @@ final class ServiceClients {
     }
 
     private void await(Request request, CompletionStage<Answer> stage) {
-        var unused = stage.whenComplete((answer, failure) -> engine.checked(() -> ended(request, answer, failure)));
+        var _ = stage.whenComplete((answer, failure) -> engine.checked(() -> ended(request, answer, failure)));
     }
 
     void died(SimProcess process) {

@@ -24,8 +24,7 @@ record ServiceDeployment(ServiceSimulation simulation, Operator operator) implem
     @Override
     public void shutDown(int host) {
         operator.note("shuts " + process(host).name() + " down");
-        var unused =
-                process(host).stopService().thenRun(() -> simulation.engine().later(0, "", () -> kill(host)));
+        var _ = process(host).stopService().thenRun(() -> simulation.engine().later(0, "", () -> kill(host)));
     }
 
     @Override
@@ -61,7 +60,7 @@ record ServiceDeployment(ServiceSimulation simulation, Operator operator) implem
         String name = process(host).name();
         Duration timeout = Duration.ofNanos(10 * simulation.timeout());
         operator.note((drained ? "drains " : "cancels the drain of ") + name);
-        var unused = drained ? admin(host).drain(name, timeout) : admin(host).cancelDrain(name, timeout);
+        var _ = drained ? admin(host).drain(name, timeout) : admin(host).cancelDrain(name, timeout);
     }
 
     private ShardAdmin admin(int host) {

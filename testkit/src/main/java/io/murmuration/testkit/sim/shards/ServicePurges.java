@@ -74,7 +74,7 @@ final class ServicePurges {
                 .map(group -> PurgeStart.on(group.nodes(), number))
                 .toList();
         engine.trace(process.name() + " starts purge " + number);
-        var unused = process.service()
+        var _ = process.service()
                 .admin()
                 .purge(Duration.ofNanos(timeoutNanos))
                 .whenComplete((result, failure) -> engine.checked(() -> {

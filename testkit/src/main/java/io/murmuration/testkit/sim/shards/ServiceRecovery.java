@@ -202,7 +202,7 @@ final class ServiceRecovery {
             remediedAt = engine.now();
             SimNode best = operator.holders(shard).stream()
                     .map(process -> process.node(shard))
-                    .max(Comparator.comparing(
+                    .max(Comparator.comparingLong(
                             node -> Operator.journal(node).last().index()))
                     .orElseThrow(() -> Invariant.LIVENESS.violatedBy("No node has kept " + nameOf(shard) + "."));
             HaltedReplica halt = best.halted();
@@ -273,7 +273,7 @@ final class ServiceRecovery {
                 .findFirst()
                 .ifPresent(peer -> {
                     simulation.checker().replaces(simulation.process(peer.node()));
-                    var unused = replica.admin().members().replace(peer.node(), Duration.ofNanos(2 * timeout));
+                    var _ = replica.admin().members().replace(peer.node(), Duration.ofNanos(2 * timeout));
                 });
     }
 
@@ -355,7 +355,7 @@ final class ServiceRecovery {
         for (Placement.Node node : placement.nodes()) {
             if (node.state() == Placement.NodeState.DRAINING && first.isUp()) {
                 // It was accepted with the nodes of its time.
-                var unused = first.service().admin().cancelDrain(node.name(), requestTimeout);
+                var _ = first.service().admin().cancelDrain(node.name(), requestTimeout);
             }
         }
         if (!placement.balanced()) {

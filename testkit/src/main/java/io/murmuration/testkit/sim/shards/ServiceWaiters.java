@@ -123,7 +123,7 @@ final class ServiceWaiters {
                 case 1 -> awaitMilestone(process, caller, timeout);
                 default -> awaitParity(process, caller, timeout);
             };
-            var unused = wait.result.whenComplete((value, failure) -> next(caller));
+            var _ = wait.result.whenComplete((value, failure) -> next(caller));
             if (random.chance(0.1)) {
                 engine.later(random.around(simulation.timeout()), "", () -> wait.result.cancel(false));
             }
@@ -192,7 +192,7 @@ final class ServiceWaiters {
         open.add(wait);
         // The node's clock may run fast.
         long earliest = engine.now() + timeout.toNanos() / 2;
-        var unused = result.whenComplete((value, failure) -> engine.checked(() -> {
+        var _ = result.whenComplete((value, failure) -> engine.checked(() -> {
             open.remove(wait);
             if (failure == null) {
                 check.accept(Objects.requireNonNull(value));

@@ -128,7 +128,7 @@ final class SimArchiveSource implements ArchiveSource {
                 .findFirst()
                 .ifPresent(index -> countEnd(index == Long.MAX_VALUE));
         SimProcess process = simulation.process(node);
-        var unused = ask(process, () -> {
+        var _ = ask(process, () -> {
             for (String group : layout.groups()) {
                 if (process.groups().replica(group) instanceof GatewayReplica<?> gateway) {
                     gateway.archive().pin(pins);
@@ -209,7 +209,7 @@ final class SimArchiveSource implements ArchiveSource {
         }
         CompletableFuture<T> answer = new CompletableFuture<>();
         engine.later(process.first(), ActorKind.CALLER, 0, "", () -> {
-            var unused = request.get().whenComplete((value, failure) -> {
+            var _ = request.get().whenComplete((value, failure) -> {
                 if (failure == null) {
                     answer.complete(value);
                 } else {

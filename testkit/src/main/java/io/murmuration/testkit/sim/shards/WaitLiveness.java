@@ -81,7 +81,7 @@ final class WaitLiveness {
             cutOffAFollower(leader, command.shard(), engine.now() + (timeouts + 4) * timeout);
         }
         for (int sent = 0; sent < 2; sent++) {
-            var unused = simulation.processOf(leader).service().ask(command, Duration.ofNanos(timeout));
+            var _ = simulation.processOf(leader).service().ask(command, Duration.ofNanos(timeout));
             engine.runFor(timeout / 2);
         }
         if (leader.leads() && historyOf(leader).length >= length) {

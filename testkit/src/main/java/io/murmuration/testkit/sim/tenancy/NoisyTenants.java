@@ -59,7 +59,7 @@ final class NoisyTenants implements Neighbours {
     public void press() {
         List<SimNode> up = cluster.nodes().stream().filter(SimNode::up).toList();
         for (int count = begun ? random.nextInt(3) : 0; count > 0; count--) {
-            var unused = request(random.pick(tenants), random.pick(up));
+            var _ = request(random.pick(tenants), random.pick(up));
         }
     }
 

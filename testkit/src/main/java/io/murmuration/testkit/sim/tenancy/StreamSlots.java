@@ -27,7 +27,7 @@ final class StreamSlots {
     /** The result fails if the stream is refused or ended. Completing it closes the stream. */
     CompletableFuture<String> open(Billing.Show query) {
         CompletableFuture<String> stream = new CompletableFuture<>();
-        var unused = stream.whenComplete((closed, failure) -> shares.release(stream));
+        var _ = stream.whenComplete((closed, failure) -> shares.release(stream));
         List<Object> ended = shares.takeOrEvict(
                 stream,
                 cluster.shardOf(query.account()),

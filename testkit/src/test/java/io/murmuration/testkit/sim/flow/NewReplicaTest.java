@@ -32,7 +32,7 @@ final class NewReplicaTest {
         // Every other round deletes the entities, so that the log is compacted while they stay few.
         for (int round = 0; round < 11; round++) {
             cluster.keys.forEach(key -> {
-                var unused = cluster.client(cluster.leader()).ask(new Chores.Work(key, 0), Duration.ofSeconds(5));
+                var _ = cluster.client(cluster.leader()).ask(new Chores.Work(key, 0), Duration.ofSeconds(5));
             });
             cluster.engine.runFor(T);
         }

@@ -149,7 +149,7 @@ final class TurnsTest {
                     .query(new CostlyMachine.Show("k0"), MINUTE)
                     .toCompletableFuture();
             long asked = cluster.now();
-            var unused = query.thenRun(() -> answers.addAndGet(cluster.now() - asked < 600 * MILLI ? 1 : 0));
+            var _ = query.thenRun(() -> answers.addAndGet(cluster.now() - asked < 600 * MILLI ? 1 : 0));
             cluster.later(SECOND, () -> query.cancel(false));
             cluster.run(SECOND / 75);
         }

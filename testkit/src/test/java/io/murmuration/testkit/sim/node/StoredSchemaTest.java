@@ -505,7 +505,7 @@ class StoredSchemaTest {
     void aFoldCannotReadAMismatchedIndexBeforeItsInvalidationIsLogged() {
         start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 3);
         deploy(reading(LOWER).index(LOWER));
-        var unused = new LoneMachine(leader.machine);
+        var _ = new LoneMachine(leader.machine);
 
         assertThat(join(1, "user1")).isInstanceOf(Payload.Aborted.class);
     }
@@ -790,7 +790,7 @@ class StoredSchemaTest {
             List<String> seen = new ArrayList<>();
             start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, rows);
             deploy(teams(MEMBERS).index(byMail(mail -> seen.add(mail) && mail.equals("User1500") ? "rare" : mail)));
-            var unused = new LoneMachine(leader.machine);
+            var _ = new LoneMachine(leader.machine);
             calls.add(seen.size());
         }
 

@@ -157,21 +157,20 @@ final class TableOnDiskTest {
         TableFiles files = new SimDisk().tables().open();
         return proxy(
                 TableFiles.class,
-                (unused, method, args) ->
-                        method.getName().equals("freeBytes") ? freeBytes : method.invoke(files, args));
+                (_, method, args) -> method.getName().equals("freeBytes") ? freeBytes : method.invoke(files, args));
     }
 
     /** Its tables refuse every spill, and count the rows. */
     private static TableFiles stalledFiles(AtomicInteger offeredRows) {
         TableFiles files = new SimDisk().tables().open();
-        return proxy(TableFiles.class, (unused, method, args) -> {
+        return proxy(TableFiles.class, (_, method, args) -> {
             Object result = method.invoke(files, args);
             return result instanceof TableFiles.Table table ? stalled(table, offeredRows) : result;
         });
     }
 
     private static TableFiles.Table stalled(TableFiles.Table table, AtomicInteger offeredRows) {
-        return proxy(TableFiles.Table.class, (unused, method, args) -> {
+        return proxy(TableFiles.Table.class, (_, method, args) -> {
             if (!method.getName().equals("tryWrite")) {
                 return method.invoke(table, args);
             }

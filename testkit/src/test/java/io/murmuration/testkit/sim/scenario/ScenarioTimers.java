@@ -45,7 +45,7 @@ final class ScenarioTimers {
         return timers.stream()
                 .filter(timer -> due(timer, now) <= end)
                 .min(Comparator.<Timer>comparingLong(timer -> due(timer, now))
-                        .thenComparing(timer -> timer.node().number())
+                        .thenComparingInt(timer -> timer.node().number())
                         .thenComparing(Timer::actor))
                 .orElse(null);
     }

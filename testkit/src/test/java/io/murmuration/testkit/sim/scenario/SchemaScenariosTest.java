@@ -176,6 +176,10 @@ final class SchemaScenariosTest {
 
     @Test
     void aRolloutOfAChangedFunctionEndsInARebuild() {
+        rollOutAChangedFunction();
+    }
+
+    private void rollOutAChangedFunction() {
         for (SimNode node : List.copyOf(group.nodes())) {
             assertThat(group.query(group.leader(), new Round())).isEqualTo(List.of(3, 6));
             group.deploy(HALVES, List.of(node));
@@ -239,7 +243,7 @@ final class SchemaScenariosTest {
         group.pass(10);
         assertThat(digests().rebuilt()).isEmpty();
 
-        aRolloutOfAChangedFunctionEndsInARebuild();
+        rollOutAChangedFunction();
     }
 
     @Test

@@ -68,7 +68,7 @@ final class NodeRestartTest {
 
     @Test
     void bothSurvivorsTakeShardsOfANodeThatShutsDown() {
-        var unused = restarting.stopService();
+        var _ = restarting.stopService();
 
         requireSpreadByTheFirstElections();
     }

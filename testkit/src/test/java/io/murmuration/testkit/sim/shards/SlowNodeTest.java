@@ -91,7 +91,7 @@ final class SlowNodeTest {
                     .filter(each -> SERVICE.shardOf(each) == shard)
                     .findFirst()
                     .orElseThrow();
-            var unused = nodes.get(0).service().ask(new TracedService.Asked(now, shard, add));
+            var _ = nodes.get(0).service().ask(new TracedService.Asked(now, shard, add));
         }
         pass(8);
         assertThat(led()).isEmpty();

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 final class FaultCommands {
     private FaultCommands() {}
 
-    private abstract static class FaultCommand implements Callable<Integer> {
+    abstract static class FaultCommand implements Callable<Integer> {
         @Spec
         @SuppressWarnings("NullAway.Init") // picocli sets it
         private CommandSpec spec;
@@ -36,7 +36,7 @@ final class FaultCommands {
         }
     }
 
-    private abstract static class OnOneNode extends FaultCommand {
+    abstract static class OnOneNode extends FaultCommand {
         private final Fault fault;
 
         @Parameters(paramLabel = "NODE", description = "The node, for example n1.")

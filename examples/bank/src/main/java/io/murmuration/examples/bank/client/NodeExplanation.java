@@ -8,6 +8,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -66,6 +67,6 @@ public record NodeExplanation(JsonNode json) {
         List<String> sentences = new ArrayList<>();
         json.path("findings")
                 .forEach(finding -> sentences.add(finding.path("sentence").asText()));
-        return sentences;
+        return Collections.unmodifiableList(sentences);
     }
 }

@@ -8,6 +8,7 @@ import io.murmuration.examples.bank.fleet.NodeSpec;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -122,7 +123,7 @@ final class LostDisk {
         if (!view.why().contains("It never votes under its old identity")) {
             problems.add(lost + " does not report that it never votes under its old identity.");
         }
-        return problems;
+        return Collections.unmodifiableList(problems);
     }
 
     private List<String> led(List<String> left, String lost) throws InterruptedException {

@@ -219,7 +219,7 @@ public final class Fleet implements AutoCloseable {
             Process process = builder.start();
             watchdog.watch(process.pid());
             processes.put(id, process);
-            Future<?> unused = process.onExit().thenAccept(gone -> ended(id, gone));
+            Future<?> _ = process.onExit().thenAccept(gone -> ended(id, gone));
             writeRunFile();
         } catch (IOException e) {
             throw new FleetException("The node " + id + " cannot be started: " + e.getMessage() + ".");

@@ -99,7 +99,7 @@ class OpenApiTest {
             if (line.matches("  /.*:")) {
                 path[0] = line.strip().replaceAll(":$", "");
             } else if (line.matches("    (get|put|post|delete|patch):")) {
-                found.computeIfAbsent(path[0], unused -> new LinkedHashSet<>())
+                found.computeIfAbsent(path[0], _ -> new LinkedHashSet<>())
                         .add(line.strip().replace(":", ""));
             }
         });

@@ -20,7 +20,7 @@ final class DemoNode {
             GroupClient shop = node.start(SERVICE);
             String report = System.getProperty("shop.report", "");
             if (!report.isEmpty()) {
-                var unused = Sales.start(shop, new SalesReport(report).pool());
+                var _ = Sales.start(shop, new SalesReport(report).pool());
             }
         });
         JvmChild.ready("");

@@ -32,7 +32,7 @@ final class Loader {
         return Steps.inBackground(() -> {
                     for (int turn = 0; turn < count && !done.isDone(); turn++) {
                         room.acquireUninterruptibly();
-                        CompletableFuture<Void> unused = open(shuffled ? (int) (turn * STRIDE % count) : turn)
+                        CompletableFuture<Void> _ = open(shuffled ? (int) (turn * STRIDE % count) : turn)
                                 .whenComplete((reply, failure) -> {
                                     // An earlier attempt may have opened it. If not, the audit misses the wallet.
                                     if (failure != null && !(failure instanceof NotAppliedException.Rejected)) {

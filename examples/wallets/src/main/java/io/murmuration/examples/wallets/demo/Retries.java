@@ -30,7 +30,7 @@ final class Retries {
 
     private <R> void attempt(
             Duration timeout, Function<Duration, CompletionStage<R>> request, CompletableFuture<R> result) {
-        CompletionStage<R> unused = request.apply(timeout).whenComplete((reply, failure) -> {
+        CompletionStage<R> _ = request.apply(timeout).whenComplete((reply, failure) -> {
             if (failure == null) {
                 result.complete(reply);
             } else if (countRetry(cause(failure))) {

@@ -32,6 +32,7 @@ final class Steps {
         healthCheck = check;
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
     void say(String format, Object... values) {
         output.say(String.format(Locale.ROOT, format, values));
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record TablePrefix(long rows, long rowBytes, long headBytes, String source) {
 
     public TablePrefix {
-        var unused = new TableEnvelope(rows, rowBytes, source, Blocks.of());
+        var _ = new TableEnvelope(rows, rowBytes, source, Blocks.of());
         if (headBytes <= 0 || headBytes > Integer.MAX_VALUE) {
             throw TableEnvelope.malformed("its header is invalid");
         }

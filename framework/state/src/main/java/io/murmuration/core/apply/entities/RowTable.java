@@ -562,7 +562,7 @@ public final class RowTable implements Cells, StoredRows {
             edits.add(each.edit());
         }
         Collections.reverse(edits);
-        return edits;
+        return Collections.unmodifiableList(edits);
     }
 
     private byte[] stored(byte[] key) {

@@ -86,7 +86,7 @@ public final class NewestEvents {
     private static Row before(Row first, EventRow event, EventRow previous, Row head) {
         RowInput in = new RowInput(head.value());
         for (int field = 0; field < 3; field++) {
-            var unused = in.number();
+            var _ = in.number();
         }
         FeedOffset offset = new FeedOffset(FeedTable.countIn(first.key()), previous.history());
         return new Row(head.key(), FeedRows.headOf(offset, event.position(), FeedHistory.read(in)));

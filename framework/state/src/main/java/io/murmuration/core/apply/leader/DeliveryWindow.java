@@ -101,7 +101,7 @@ final class DeliveryWindow {
      * Takes a place for a key if there is one. Half of them are for the scan, so that new keys cannot starve old ones.
      */
     boolean admits(String name, boolean scanned) {
-        Destination destination = destinations.computeIfAbsent(name, unused -> new Destination());
+        Destination destination = destinations.computeIfAbsent(name, _ -> new Destination());
         if (destination.keys < (scanned ? share() : share() / 2)) {
             destination.keys++;
             return true;

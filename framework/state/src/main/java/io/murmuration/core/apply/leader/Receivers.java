@@ -60,7 +60,7 @@ final class Receivers<E> {
     }
 
     void add(String name, E effect) {
-        Receiver receiver = byName.computeIfAbsent(name, unused -> new Receiver(name));
+        Receiver receiver = byName.computeIfAbsent(name, _ -> new Receiver(name));
         receiver.waiting.add(effect);
         changed.add(receiver);
     }

@@ -245,6 +245,6 @@ final class ResumeSchedule {
                 add(queue);
             }
         }
-        return entries;
+        return Collections.unmodifiableList(entries);
     }
 }

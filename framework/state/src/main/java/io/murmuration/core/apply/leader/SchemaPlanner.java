@@ -218,7 +218,7 @@ final class SchemaPlanner {
     @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     private static boolean acceptsNextRows(String id, AppliedState<?> latest) {
         try {
-            var unused = Objects.requireNonNull(latest.schema())
+            var _ = Objects.requireNonNull(latest.schema())
                     .evaluate(new SchemaChange(Step.BUILD, id), latest.applied().index() + 1);
             return true;
         } catch (EntityRefused blocked) {

@@ -77,7 +77,7 @@ public final class ResultReader {
     ResultReader(byte[] result, PreparedEntry next, AppliedState<?> state, @Nullable List<RowTable.Edit> evaluated) {
         this.in = new RowInput(result);
         if (hasNewKey(result)) {
-            var unused = in.number();
+            var _ = in.number();
         }
         this.next = next;
         this.state = state;

@@ -144,7 +144,7 @@ public final class RowFormat {
 
     private static RowInput afterOwner(byte[] value) {
         RowInput in = new RowInput(value);
-        var unused = in.bytes();
+        var _ = in.bytes();
         return in;
     }
 
