@@ -4,11 +4,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** Turns an awaited answer into a problem, unless it shows that the command's workflow has succeeded. */
-record Workflow<A extends @Nullable Object>(
-        Calls.Call awaited, Predicate<? super A> ended, Function<? super A, Optional<String>> failure)
+record Workflow<A>(Calls.Call awaited, Predicate<? super A> ended, Function<? super A, Optional<String>> failure)
         implements Calls.Call {
     @Override
     public CompletionStage<Calls.Answer> run(Exchange exchange, Object request) {

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
@@ -106,11 +107,30 @@ final class ConstantCheck {
         return lower(node.path("function_name").asText());
     }
 
+    /** Those of an operator or a function. */
+    private static List<JsonNode> operandsOf(JsonNode node) {
+        List<JsonNode> operands = new ArrayList<>();
+        node.path("children").forEach(operands::add);
+        node.path("arguments").forEach(argument -> operands.add(argument.path("expression")));
+        return operands;
+    }
+
+    private static JsonNode argument(JsonNode function, int index) {
+        return function.path("arguments").path(index).path("expression");
+    }
+
+    /** Returns null for anything but a string literal. */
+    private static @Nullable String textOf(JsonNode value) {
+        return value.at("/literal/kind").asText().equals("STRING")
+                ? value.at("/literal/text").asText()
+                : null;
+    }
+
     /** Adds a value, or the elements of a list in brackets. */
     private static void flatten(JsonNode value, List<JsonNode> into) {
         if (functionOf(value).matches("list_value|unnest")
                 || value.path("type").asText().equals("ARRAY_CONSTRUCTOR")) {
-            value.path("children").forEach(element -> flatten(element, into));
+            operandsOf(value).forEach(element -> flatten(element, into));
         } else {
             into.add(value);
         }
@@ -121,9 +141,8 @@ final class ConstantCheck {
         List<String> path = new ArrayList<>();
         operand.path("column_names").forEach(name -> path.add(name.asText()));
         if (functionOf(operand).matches("->>|json_extract_string")) {
-            path.addAll(pathOf(operand.at("/children/0")));
-            Matcher field =
-                    OWN_FIELD.matcher(operand.at("/children/1/value/value").asText());
+            path.addAll(pathOf(argument(operand, 0)));
+            Matcher field = OWN_FIELD.matcher(Objects.toString(textOf(argument(operand, 1)), ""));
             if (path.isEmpty() || !path.remove(path.size() - 1).equalsIgnoreCase("_value") || !field.matches()) {
                 return List.of();
             }
@@ -135,18 +154,17 @@ final class ConstantCheck {
     private void checkOperands(JsonNode node, Set<String> aliases) {
         String function = functionOf(node);
         List<JsonNode> operands = new ArrayList<>();
-        node.path("children").forEach(child -> flatten(child, operands));
+        operandsOf(node).forEach(child -> flatten(child, operands));
         if (COMPARISONS.contains(node.path("type").asText())) {
             // A comparison has two sides, and IN has children, of which the first is compared with the others.
             operands.addAll(0, List.of(node.path("left"), node.path("right")));
             operands.stream().limit(3).forEach(operand -> compare(operand, operands, String::equals, aliases));
         } else if (MEMBERSHIP.matcher(function).matches()
-                || (function.equals("contains")
-                        && functionOf(node.at("/children/0")).equals("list_value"))) {
+                || (function.equals("contains") && functionOf(argument(node, 0)).equals("list_value"))) {
             // The second is what the parser makes of IN with brackets.
-            node.path("children").forEach(child -> compare(child, operands, String::equals, aliases));
+            operandsOf(node).forEach(child -> compare(child, operands, String::equals, aliases));
         } else if (MATCHES.containsKey(function)) {
-            compare(node.at("/children/0"), operands, MATCHES.get(function), aliases);
+            compare(argument(node, 0), operands, MATCHES.get(function), aliases);
         } else if (node.path("subquery_type").asText().equals("ANY")
                 && COMPARISONS.contains(node.path("comparison_type").asText())) {
             flatten(node.at("/subquery/node/select_list/0"), operands);
@@ -186,11 +204,9 @@ final class ConstantCheck {
             }
         }
         for (JsonNode operand : operands) {
-            JsonNode text = operand.path("value").path("value");
-            if (text.isTextual()
-                    && !known.isEmpty()
-                    && known.stream().noneMatch(each -> matches.test(each, text.asText()))) {
-                throw CommandException.unusable(name + " is never " + Database.text(text.asText()) + ". Its values are "
+            String text = textOf(operand);
+            if (text != null && !known.isEmpty() && known.stream().noneMatch(each -> matches.test(each, text))) {
+                throw CommandException.unusable(name + " is never " + Database.text(text) + ". Its values are "
                         + String.join(", ", known) + ". A renamed constant or class keeps its first name here."
                         + " To compare it as any text, cast it, as in " + name + "::varchar.");
             }
