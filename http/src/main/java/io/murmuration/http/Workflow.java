@@ -13,7 +13,7 @@ record Workflow<A>(Calls.Call awaited, Predicate<? super A> ended, Function<? su
         return awaited.run(exchange, request).thenApply(this::requireSuccess);
     }
 
-    @SuppressWarnings("unchecked") // the awaited query is a Query<A>
+    @SuppressWarnings({"unchecked", "NullAway"}) // the awaited query is a Query<A>, and may answer null
     private Calls.Answer requireSuccess(Calls.Answer answer) {
         A value = (A) answer.value();
         if (!ended.test(value)) {

@@ -88,8 +88,7 @@ public final class ExportCommand extends BackupTaker {
             tally = new Tally(writer, output::progress);
             filter = partition == null
                     ? null
-                    : new PartitionFilter(
-                            tally, rule, partition, application::decodeOrNull, application.kinds()::apply);
+                    : new PartitionFilter(tally, rule, partition, application::decodeOrNull, application.kinds());
             reader.readInto(filter == null ? tally : filter);
             writer.end();
         }

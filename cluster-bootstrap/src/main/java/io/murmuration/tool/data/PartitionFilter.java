@@ -22,7 +22,7 @@ final class PartitionFilter implements Item.Sink {
     private final Partitions rule;
     private final String partition;
     private final Function<Encoded, @Nullable Object> decoder;
-    private final Function<Object, @Nullable String> keys;
+    private final Function<Object, ? extends @Nullable String> keys;
     private final List<String> named = new ArrayList<>();
     private long leftOut;
 
@@ -32,7 +32,7 @@ final class PartitionFilter implements Item.Sink {
             Partitions rule,
             String partition,
             Function<Encoded, @Nullable Object> decoder,
-            Function<Object, @Nullable String> keys) {
+            Function<Object, ? extends @Nullable String> keys) {
         this.target = target;
         this.rule = rule;
         this.partition = partition;

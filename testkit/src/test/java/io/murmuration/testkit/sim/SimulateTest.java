@@ -80,7 +80,7 @@ final class SimulateTest {
                 Path java = neighbour.resolve("bin/java");
                 Path release = neighbour.resolve("release");
                 if (!Files.isSymbolicLink(neighbour) && Files.isExecutable(java) && Files.exists(release)) {
-                    if (version(release) >= 17 && !neighbour.equals(home)) {
+                    if (version(release) >= Runtime.version().feature() && !neighbour.equals(home)) {
                         javas.add(java);
                     }
                 }

@@ -204,7 +204,10 @@ final class GrowthTest {
 
     private boolean isSettled() {
         Placement placement = placement();
-        return placement != null && placement.balanced();
+        // A service that has not heard of the other nodes yet is balanced too.
+        return placement != null
+                && placement.balanced()
+                && placement.shards().stream().allMatch(shard -> shard.voters().size() > 1);
     }
 
     private Placement placement() {
