@@ -171,6 +171,14 @@ public sealed interface Effect {
             this(sentence, Severity.NOTABLE);
         }
 
+        public Report(String sentence, boolean warning) {
+            this(sentence, warning ? Severity.WARNING : Severity.NOTABLE);
+        }
+
+        public boolean warning() {
+            return severity == Severity.WARNING;
+        }
+
         @Override
         public void to(Port port) {
             port.report(this);
