@@ -26,6 +26,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.PartNames;
 import io.murmuration.core.model.Verification;
 import io.murmuration.core.model.hash.Digest;
 import io.murmuration.machine.Command;
@@ -595,6 +596,10 @@ public class GroupCodec implements Codec {
         Set<String> needed = Manifests.needed(typeOf(command.manifest()));
         Object value = decode(command);
         typeParts.collect(value, needed);
+        if (manifests.writing(typeOf(command.manifest())) == null) {
+            // Another version has written it, so its bytes have other parts than those that a migration returns.
+            needed.removeIf(PartNames::isWithinMigration);
+        }
         if (needed.stream().anyMatch(FieldTypes::mayBeWidened) && !isWrittenAlike(value, command)) {
             needed.removeIf(FieldTypes::mayBeWidened);
         }

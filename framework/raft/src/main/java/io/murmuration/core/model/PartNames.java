@@ -27,6 +27,11 @@ public final class PartNames {
         return "@" + migrated.hashCode() + "." + version;
     }
 
+    /** Whether a name is that of a part of a type that a migration may convert. */
+    public static boolean isWithinMigration(String name) {
+        return name.lastIndexOf('@', name.indexOf(Codec.PART_SEPARATOR)) >= 0;
+    }
+
     /** Whether a name is that of a form, and not of a type, a field or a constant. */
     public static boolean isForm(String name) {
         int separator = name.indexOf(Codec.PART_SEPARATOR);

@@ -3,6 +3,7 @@ package io.murmuration.core.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.murmuration.Group;
 import io.murmuration.codec.GroupCodec;
 import io.murmuration.codec.Releases;
@@ -124,6 +125,40 @@ final class LackedPartsTest {
                 .map(used -> lacking(after, used, before).size())
                 .containsExactly(0, 1, 1);
         assertThat(lacking(before, before.typeParts(), after)).isEmpty();
+    }
+
+    static final class Converted {
+        record Order(int places) implements Command<Void> {}
+
+        record Choose(int places) implements Command<Void> {}
+    }
+
+    static final class ToPlaces extends JacksonMigration {
+        @Override
+        public int currentVersion() {
+            return 2;
+        }
+
+        @Override
+        public JsonNode transform(int from, JsonNode json) {
+            return JsonNodeFactory.instance.objectNode().set("places", json.at("/plan/seats"));
+        }
+    }
+
+    @Test
+    void aMemberWithoutAMigrationLacksNothingOfItsOwnCommand() {
+        Codec before = withCommands(PLAIN, Before.Order.class, Before.Choose.class);
+        Codec after = withCommands(
+                RELEASES.system(
+                        LackedPartsTest.class, "\"~Converted\" = \"~Before\"", "\"~Converted$Order\" = \"~ToPlaces\""),
+                Converted.Order.class,
+                Converted.Choose.class);
+
+        Set<String> ofOld = after.partsOf(before.encode(new Before.Order(new Before.Plan(Before.Tier.BASIC, 2))));
+
+        assertThat(lacking(after, ofOld, before)).isEmpty();
+        assertThat(lacking(after, after.partsOf(after.encode(new Converted.Order(2))), before))
+                .isNotEmpty();
     }
 
     private static EntityBuilder<Long> accounts() {

@@ -204,8 +204,8 @@ class ShardedBankTest {
     void statusAndExplainShowTheShards() {
         await().atMost(WITHIN).untilAsserted(() -> {
             output.getBuffer().setLength(0);
-            assertThat(run("status")).isZero();
-            assertThat(run("explain")).isZero();
+            assertThat(run("status")).as(output::toString).isZero();
+            assertThat(run("explain")).as(output::toString).isZero();
             assertThat(output.toString())
                     .containsPattern("n1 +4 +4 +0")
                     .containsPattern("bank-3-of-4 +n1 +n1")
