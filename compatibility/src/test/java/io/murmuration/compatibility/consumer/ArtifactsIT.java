@@ -124,7 +124,9 @@ final class ArtifactsIT {
         project.writePom(
                 Project.murmuration("cluster-bootstrap")
                         + Project.dependency(
-                                "org.apache.pekko", "pekko-serialization-jackson_2.13", Project.version("1.2.1")),
+                                "org.apache.pekko",
+                                "pekko-serialization-jackson_2.13",
+                                Project.version(Project.property("pekko.version"))),
                 Project.importing("io.micrometer", "micrometer-bom", "1.13.15"));
 
         List<Path> jars = project.classPath();
@@ -138,6 +140,7 @@ final class ArtifactsIT {
     @CsvSource({
         "com.fasterxml.jackson.core, jackson-databind, 2.19.2, jackson-bom",
         "com.fasterxml.jackson.core, jackson-core, 2.17.2, jackson-bom",
+        "org.apache.pekko, pekko-serialization-jackson_2.13, 1.2.1, pekko-bom_2.13",
         "org.apache.pekko, pekko-slf4j_2.13, 1.7.0, pekko-bom_2.13"
     })
     @Tag("slow")
