@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorSelection;
@@ -43,7 +44,7 @@ final class FormationVoter extends AbstractActor {
         CompletionStage<Integer> votes = CompletableFuture.completedFuture(0);
         for (Address voter : voters) {
             votes = votes.thenCombine(
-                    ask(system.actorSelection(voter + "/system/" + NAME), self)
+                    ask(system.actorSelection(voter + "/system/" + NAME), self, system.dispatcher())
                             .handle((answer, silence) -> Boolean.TRUE.equals(answer) ? 1 : 0),
                     Integer::sum);
         }
@@ -51,12 +52,13 @@ final class FormationVoter extends AbstractActor {
     }
 
     /** A contact point with static addresses has no voter. It counts as in favour, unlike a slow one. */
-    private static CompletionStage<Object> ask(ActorSelection voter, String candidate) {
+    private static CompletionStage<Object> ask(ActorSelection voter, String candidate, Executor executor) {
         return Patterns.ask(voter, new Identify(NAME), TIMEOUT)
-                .thenCompose(
+                .thenComposeAsync(
                         identity -> ((ActorIdentity) identity).getActorRef().isPresent()
                                 ? Patterns.ask(voter, candidate, TIMEOUT)
-                                : CompletableFuture.<Object>completedFuture(true));
+                                : CompletableFuture.<Object>completedFuture(true),
+                        executor);
     }
 
     @Override

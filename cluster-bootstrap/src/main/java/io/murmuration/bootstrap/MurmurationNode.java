@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
@@ -317,27 +318,32 @@ public final class MurmurationNode implements AutoCloseable {
      * Exits the JVM or reports it if the ActorSystem terminates unexpectedly, as it does when remoting fails
      * permanently.
      */
-    @SuppressWarnings("ReferenceEquality") // Pekko's reasons are singletons
     private void failWhenSystemTerminates() {
-        system.getWhenTerminated().whenComplete((done, failure) -> {
-            CoordinatedShutdown.Reason reason =
-                    CoordinatedShutdown.get(system).getShutdownReason().orElse(null);
-            if (!stopping && reason != CoordinatedShutdown.jvmExitReason()) {
-                if (reason == CoordinatedShutdown.clusterDowningReason()) {
-                    LOG.error(
-                            "This node was removed from the Pekko cluster or quarantined, and must be"
-                                    + " restarted. A client is removed when it is unreachable for longer than {}"
-                                    + " on the members.",
-                            ClientReaper.TIMEOUT);
-                }
-                if (onFailure != null) {
-                    report(onFailure, "The ActorSystem of this node terminated unexpectedly");
-                    return;
-                }
-                LOG.error("The ActorSystem of this node terminated unexpectedly; exiting with code {}.", FAILED);
-                Runtime.getRuntime().exit(FAILED);
-            }
-        });
+        // The system's threads end with it, and both the listener and an exit may block.
+        Executor ownThread = Thread.ofPlatform().name("murmuration-terminated").daemon(false)::start;
+        system.getWhenTerminated().whenCompleteAsync((done, failure) -> failUnlessStopped(), ownThread);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Pekko's reasons are singletons
+    private void failUnlessStopped() {
+        CoordinatedShutdown.Reason reason =
+                CoordinatedShutdown.get(system).getShutdownReason().orElse(null);
+        if (stopping || reason == CoordinatedShutdown.jvmExitReason()) {
+            return;
+        }
+        if (reason == CoordinatedShutdown.clusterDowningReason()) {
+            LOG.error(
+                    "This node was removed from the Pekko cluster or quarantined, and must be"
+                            + " restarted. A client is removed when it is unreachable for longer than {}"
+                            + " on the members.",
+                    ClientReaper.TIMEOUT);
+        }
+        if (onFailure != null) {
+            report(onFailure, "The ActorSystem of this node terminated unexpectedly");
+            return;
+        }
+        LOG.error("The ActorSystem of this node terminated unexpectedly; exiting with code {}.", FAILED);
+        Runtime.getRuntime().exit(FAILED);
     }
 
     private static void report(Consumer<String> listener, String reason) {

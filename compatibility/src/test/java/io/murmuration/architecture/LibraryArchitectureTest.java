@@ -4,6 +4,8 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -15,9 +17,11 @@ import io.murmuration.bootstrap.RetryingJoinDecider;
 import io.murmuration.bootstrap.admin.ConsoleRoutes;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.http.HttpApi;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.persistence.JournalPlugin;
 import io.murmuration.persistence.SnapshotPlugin;
+import io.murmuration.projection.Projection;
 import io.murmuration.rocksdb.RocksDbEngine;
 import io.murmuration.sharding.ShardedService;
 import java.io.IOException;
@@ -25,6 +29,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,22 +38,17 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 @Tag("cpu")
 final class LibraryArchitectureTest {
-    private static final JavaClasses CLASSES = ArchConfiguration.withThreadLocalScope(configuration -> {
-        configuration.setResolveMissingDependenciesFromClassPath(false);
-        return new ClassFileImporter()
-                .withImportOption(LibraryArchitectureTest::namesPekkoOrBootstrap)
-                .importUrls(Stream.of(
-                                JournalPlugin.class,
-                                StateMachine.class,
-                                ReplicatedLog.class,
-                                Machine.class,
-                                Murmuration.class,
-                                ShardedService.class,
-                                MurmurationNode.class,
-                                RocksDbEngine.class)
-                        .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
-                        .toList());
-    });
+    private static final List<Class<?>> OF_THE_NODE = List.of(
+            JournalPlugin.class,
+            StateMachine.class,
+            ReplicatedLog.class,
+            Machine.class,
+            Murmuration.class,
+            ShardedService.class,
+            MurmurationNode.class,
+            RocksDbEngine.class);
+
+    private static final JavaClasses CLASSES = classesNaming(OF_THE_NODE.stream(), "pekko/", "murmuration/bootstrap/");
 
     /**
      * The plugins extend Pekko's actors and are in a library below the framework. The other two need Pekko Management,
@@ -103,6 +103,25 @@ final class LibraryArchitectureTest {
                 .check(CLASSES);
     }
 
+    /** The application may block all threads of the common pool. See also BlockedCommonPoolTest. */
+    @Test
+    void noLibrarySubmitsWorkToTheCommonPool() {
+        Stream<Class<?>> libraries = Stream.concat(OF_THE_NODE.stream(), Stream.of(HttpApi.class, Projection.class));
+        List<String> uses = classesNaming(libraries, "Async", "delayedExecutor", "commonPool", "parallel").stream()
+                .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                .filter(call -> usesCommonPool(call.getTarget()))
+                .map(JavaAccess::getDescription)
+                .toList();
+
+        assertThat(uses).isEmpty();
+    }
+
+    private static boolean usesCommonPool(CodeUnitAccessTarget method) {
+        return method.getOwner().getName().startsWith("java.")
+                && method.getName().matches(".*Async|delayedExecutor|commonPool|parallel.*")
+                && method.getRawParameterTypes().stream().noneMatch(type -> type.isEquivalentTo(Executor.class));
+    }
+
     /** The internal classes that a class names, and the internal methods that it calls or overrides. */
     private static Stream<String> internalsOf(JavaClass type) {
         Stream<String> classes = type.getDirectDependenciesFromSelf().stream()
@@ -124,11 +143,23 @@ final class LibraryArchitectureTest {
         return Stream.concat(classes, methods);
     }
 
-    /** Importing only the classes that can break a rule saves seconds. */
-    private static boolean namesPekkoOrBootstrap(Location location) {
+    /** Imports the classes of these types' libraries that can break a rule, which saves seconds. */
+    private static JavaClasses classesNaming(Stream<Class<?>> libraries, String... words) {
+        return ArchConfiguration.withThreadLocalScope(configuration -> {
+            configuration.setResolveMissingDependenciesFromClassPath(false);
+            return new ClassFileImporter()
+                    .withImportOption(location -> namesAny(location, words))
+                    .importUrls(libraries
+                            .map(type ->
+                                    type.getProtectionDomain().getCodeSource().getLocation())
+                            .toList());
+        });
+    }
+
+    private static boolean namesAny(Location location, String... words) {
         try (InputStream file = location.asURI().toURL().openStream()) {
             String bytes = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
-            return bytes.contains("pekko/") || bytes.contains("murmuration/bootstrap/");
+            return Stream.of(words).anyMatch(bytes::contains);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -72,22 +72,26 @@ final class Bodies {
                 body.withSizeLimit(bytesMax).getDataBytes().map(reserved::arrived);
         return HttpEntities.createChunked(body.getContentType(), pieces)
                 .toStrict(TIMEOUT_MILLIS, system)
-                .handle((strict, failure) -> {
-                    if (failure == null) {
-                        return strict.getData();
-                    }
-                    Throwable cause = Failures.cause(failure);
-                    if (cause instanceof Refusal full) {
-                        throw full;
-                    } else if (cause instanceof EntityStreamSizeException) {
-                        throw tooLarge();
-                    }
-                    throw cause instanceof TimeoutException
-                            ? new Refusal(
-                                    Problem.Code.SLOW_BODY,
-                                    "The body did not arrive in " + TIMEOUT_MILLIS / 1000 + " s.")
-                            : new Refusal(Problem.Code.INVALID, "The body is truncated, or its chunks are malformed.");
-                });
+                .handleAsync(
+                        (strict, failure) -> {
+                            if (failure == null) {
+                                return strict.getData();
+                            }
+                            Throwable cause = Failures.cause(failure);
+                            if (cause instanceof Refusal full) {
+                                throw full;
+                            } else if (cause instanceof EntityStreamSizeException) {
+                                throw tooLarge();
+                            }
+                            throw cause instanceof TimeoutException
+                                    ? new Refusal(
+                                            Problem.Code.SLOW_BODY,
+                                            "The body did not arrive in " + TIMEOUT_MILLIS / 1000 + " s.")
+                                    : new Refusal(
+                                            Problem.Code.INVALID,
+                                            "The body is truncated, or its chunks are malformed.");
+                        },
+                        system.dispatcher());
     }
 
     /**
@@ -102,7 +106,7 @@ final class Bodies {
         return request.entity()
                 .discardBytes(system)
                 .completionStage()
-                .handle((done, failure) -> true)
+                .handleAsync((done, failure) -> true, system.dispatcher())
                 .toCompletableFuture()
                 .completeOnTimeout(false, SKIP_MILLIS, TimeUnit.MILLISECONDS);
     }

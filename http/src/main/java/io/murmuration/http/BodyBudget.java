@@ -118,7 +118,7 @@ final class BodyBudget implements Extension {
     synchronized CompletableFuture<Void> sent() {
         // Asynchronously, because they end under this object's lock.
         return CompletableFuture.allOf(sending.stream().map(each -> each.closed).toArray(CompletableFuture<?>[]::new))
-                .thenRunAsync(() -> {});
+                .thenRunAsync(() -> {}, Thread::startVirtualThread);
     }
 
     synchronized void release(long bytes) {

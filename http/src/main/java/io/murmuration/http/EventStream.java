@@ -113,19 +113,28 @@ final class EventStream {
     }
 
     private void respond(Query<?> query, Position first) {
-        respond(exchange, Source.unfoldAsync(first, position -> next(query, position)), connection, this::end);
+        respond(
+                exchange,
+                Source.unfoldAsync(first, position -> next(query, position)),
+                connection,
+                this::end,
+                api.system().dispatcher());
     }
 
     /** Responds with a stream of events. {@code end} runs when that has ended, or will never start. */
     static void respond(
-            Exchange exchange, Source<ByteString, NotUsed> text, SharedKillSwitch connection, Runnable end) {
+            Exchange exchange,
+            Source<ByteString, NotUsed> text,
+            SharedKillSwitch connection,
+            Runnable end,
+            Executor dispatcher) {
         // A stream that is not read would never notice that it has lost its slot.
         var unusedAbort = exchange.evicted().thenAcceptAsync(connection::abort, AFTER_EVICTION);
         CompletableFuture<Boolean> started = new CompletableFuture<>();
         Source<ByteString, NotUsed> events = text.via(connection.<ByteString>flow())
                 .watchTermination((source, ended) -> {
                     started.complete(true);
-                    var _ = ended.whenComplete((done, failure) -> end.run());
+                    var _ = ended.whenCompleteAsync((done, failure) -> end.run(), dispatcher);
                     return source;
                 });
         // Pekko HTTP drops a response without running its stream if the connection has closed.

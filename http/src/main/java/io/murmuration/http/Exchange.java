@@ -213,9 +213,9 @@ final class Exchange {
                 unanswered.cancel(false);
             }
         };
-        var _ = callerClosed.thenRun(
-                () -> CompletableFuture.delayedExecutor(graceEnd - System.nanoTime(), TimeUnit.NANOSECONDS)
-                        .execute(cancel));
+        var _ = callerClosed.thenRun(() -> CompletableFuture.delayedExecutor(
+                        graceEnd - System.nanoTime(), TimeUnit.NANOSECONDS, Thread::startVirtualThread)
+                .execute(cancel));
         return blamingCaller(query.whenComplete((answer, failure) -> open.set(null)));
     }
 

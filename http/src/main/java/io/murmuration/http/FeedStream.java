@@ -113,10 +113,15 @@ final class FeedStream {
                         offsets -> {
                             exchange.verifyAccess();
                             rest = List.of(starts(FeedIds.of(offsets))).iterator();
-                            EventStream.respond(exchange, Source.unfoldAsync(this, any -> next()), connection, () -> {
-                                exchange.interrupt();
-                                exchange.finished().complete(null);
-                            });
+                            EventStream.respond(
+                                    exchange,
+                                    Source.unfoldAsync(this, any -> next()),
+                                    connection,
+                                    () -> {
+                                        exchange.interrupt();
+                                        exchange.finished().complete(null);
+                                    },
+                                    api.system().dispatcher());
                         },
                         api.system().dispatcher())
                 .exceptionally(failure -> {

@@ -194,14 +194,17 @@ public final class HttpServer implements AutoCloseable {
             long limitMillis = endpoint.grace().plus(LAST_WRITES).toMillis();
             CompletableFuture<?> unbound = listener.unbind();
             // Pekko fails or never answers if the ActorSystem has terminated, which has closed the connections.
+            // The last step has a thread of its own, because the callbacks of the caller may block.
             stopped = CompletableFuture.allOf(unbound, endpoint.drain(), connections.close())
                     .orTimeout(limitMillis, TimeUnit.MILLISECONDS)
-                    .handle((closed, late) -> {
-                        if (late != null) {
-                            abort();
-                        }
-                        return Done.getInstance();
-                    })
+                    .handleAsync(
+                            (closed, late) -> {
+                                if (late != null) {
+                                    abort();
+                                }
+                                return Done.getInstance();
+                            },
+                            Thread.ofPlatform().name("murmuration-http-stop")::start)
                     .minimalCompletionStage();
         }
         return stopped;

@@ -103,7 +103,8 @@ final class Listener {
                         ? request.addAttribute(AttributeKeys.remoteAddress, caller)
                         : request)
                 .via(handler)
-                .watchTermination((none, ended) -> ended.exceptionally(failure -> Done.getInstance()))
+                .watchTermination(
+                        (none, ended) -> ended.handleAsync((done, failure) -> Done.getInstance(), Runnable::run))
                 .join(settings.getRemoteAddressHeader() ? layers(Option.apply(socket.remoteAddress())) : sharedLayers)
                 .join(socket.flow())
                 .addAttributes(delayed.and(new Connection()))

@@ -73,7 +73,8 @@ final class Responses {
         // Pekko HTTP does not run this if the connection has closed. The body then counts as stalled.
         Source<ByteString, ?> pieces = Source.fromIterator(() -> body)
                 .via(connection.<ByteString>flow())
-                .watchTermination((source, ended) -> ended.whenComplete((done, failure) -> body.close()));
+                .watchTermination(
+                        (source, ended) -> ended.whenCompleteAsync((done, failure) -> body.close(), Runnable::run));
         return response.withEntity(HttpEntities.create(type, body.size(), pieces));
     }
 

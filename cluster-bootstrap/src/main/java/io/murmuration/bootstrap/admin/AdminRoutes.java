@@ -28,7 +28,6 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.management.javadsl.ManagementRouteProvider;
 import org.apache.pekko.management.javadsl.ManagementRouteProviderSettings;
-import org.apache.pekko.stream.Materializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -190,7 +189,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
     private CompletionStage<HttpResponse> commands(HttpRequest request, String store) {
         String who = request.getAttribute(CALLER).orElseThrow();
         String caller = who.substring("by=".length(), who.lastIndexOf(" from="));
-        return RequestBody.read(request, Materializer.matFromSystem(system), OperatorCommands.BODY_BYTES_MAX)
+        return RequestBody.read(request, system, OperatorCommands.BODY_BYTES_MAX)
                 .thenCompose(body -> {
                     if (body.text("action").equals("apply")) {
                         LOG.info(
@@ -248,7 +247,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
             HttpRequest request, Function<RequestBody, CompletionStage<HttpResponse>> handler) {
         if (request.method().equals(HttpMethods.POST)
                 && !archive.logs(request.getAttribute(CALLER).orElseThrow())) {
-            return RequestBody.read(request, Materializer.matFromSystem(system)).thenCompose(handler);
+            return RequestBody.read(request, system).thenCompose(handler);
         }
         return post(request, false, handler);
     }
@@ -269,16 +268,15 @@ public final class AdminRoutes implements ManagementRouteProvider {
         return only(
                 HttpMethods.POST,
                 request,
-                () -> RequestBody.read(request, Materializer.matFromSystem(system))
-                        .thenCompose(body -> {
-                            LOG.info(
-                                    "[{}] admin request path={} body={} {}",
-                                    node.name(),
-                                    request.getUri().getPathString(),
-                                    logsBody ? body : "-",
-                                    request.getAttribute(CALLER).orElseThrow());
-                            return handler.apply(body);
-                        }));
+                () -> RequestBody.read(request, system).thenCompose(body -> {
+                    LOG.info(
+                            "[{}] admin request path={} body={} {}",
+                            node.name(),
+                            request.getUri().getPathString(),
+                            logsBody ? body : "-",
+                            request.getAttribute(CALLER).orElseThrow());
+                    return handler.apply(body);
+                }));
     }
 
     private Duration waitOf(HttpRequest request) {

@@ -100,7 +100,7 @@ final class Backups {
                 .backpressureTimeout(stallTimeout)
                 .watchTermination((none, ended) -> {
                     if (unstarted.remove(id)) {
-                        ended.whenComplete((done, failure) -> slots.release());
+                        ended.whenCompleteAsync((done, failure) -> slots.release(), Runnable::run);
                     }
                     return none;
                 });

@@ -125,10 +125,12 @@ final class Drain {
             return Source.from(held)
                     .mapAsyncUnordered(TRANSFERS_MAX, this::move)
                     .runWith(Sink.fold(false, (any, one) -> any || one), system)
-                    .thenCompose(any -> Patterns.after(
-                            node.electionTimeout(),
-                            system,
-                            () -> round(false, any || !earliestEnd.isOver() ? 0 : fruitless + 1)));
+                    .thenComposeAsync(
+                            any -> Patterns.after(
+                                    node.electionTimeout(),
+                                    system,
+                                    () -> round(false, any || !earliestEnd.isOver() ? 0 : fruitless + 1)),
+                            system.dispatcher());
         });
     }
 

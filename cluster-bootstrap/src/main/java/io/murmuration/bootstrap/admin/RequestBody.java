@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.murmuration.Membership;
+import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Keys;
@@ -20,11 +21,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
-import org.apache.pekko.stream.Materializer;
 
 /** The JSON body of an admin request. Parsing is strict, so that a misspelled field is not taken as missing. */
 final class RequestBody {
@@ -47,12 +49,14 @@ final class RequestBody {
     /**
      * Requires the JSON media type even without a body. A browser sends that type to another site only after a CORS
      * preflight, so a web page cannot make use of an operator's client certificate.
+     *
+     * @return completed on a thread that may block
      */
-    static CompletionStage<RequestBody> read(HttpRequest request, Materializer materializer) {
-        return read(request, materializer, BYTES_MAX);
+    static CompletionStage<RequestBody> read(HttpRequest request, ActorSystem system) {
+        return read(request, system, BYTES_MAX);
     }
 
-    static CompletionStage<RequestBody> read(HttpRequest request, Materializer materializer, int bytesMax) {
+    static CompletionStage<RequestBody> read(HttpRequest request, ActorSystem system, int bytesMax) {
         if (!request.entity().getContentType().mediaType().equals(MediaTypes.APPLICATION_JSON)) {
             throw new ApiException(415, "bad_request", "Send admin requests with Content-Type: application/json.");
         }
@@ -61,13 +65,15 @@ final class RequestBody {
         }
         return request.entity()
                 .withSizeLimit(bytesMax)
-                .toStrict(READ_MILLIS, materializer)
-                .handle((entity, failure) -> {
-                    if (failure != null) {
-                        throw unreadable(ApiException.unwrap(failure), bytesMax);
-                    }
-                    return parse(entity.getData().utf8String());
-                });
+                .toStrict(READ_MILLIS, system)
+                .handleAsync(
+                        (entity, failure) -> {
+                            if (failure != null) {
+                                throw unreadable(ApiException.unwrap(failure), bytesMax);
+                            }
+                            return parse(entity.getData().utf8String());
+                        },
+                        CompletionDispatcher.threads(Adapter.toTyped(system)));
     }
 
     /** Some clients put the charset or media type of a plain body into this header. */

@@ -2,15 +2,18 @@ package io.murmuration.bootstrap.management;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.bootstrap.tls.NodeTls;
 import io.murmuration.bootstrap.tls.TlsSettings;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.HttpsConnectionContext;
@@ -44,8 +47,12 @@ public final class ManagementServer {
         Config config = system.settings().config();
         AdminAccess access = AdminAccess.of(config);
         PekkoManagement management = PekkoManagement.get(system);
+        Executor callers = CompletionDispatcher.orInline(CompletionDispatcher.threads(Adapter.toTyped(system)));
         if (TlsSettings.from(config).isEmpty()) {
-            return management.start().thenApply(uri -> Done.done());
+            return management
+                    .start()
+                    .whenCompleteAsync((uri, failure) -> {}, callers)
+                    .thenApply(uri -> Done.done());
         }
         // PekkoManagement.start cannot guard the routes of other providers, so bind them here.
         HttpsConnectionContext https = ConnectionContext.httpsServer(NodeTls.get(system)::managementEngine);
@@ -72,6 +79,7 @@ public final class ManagementServer {
                 .withSettings(serverSettings(config))
                 .enableHttps(https)
                 .bind(guarded)
+                .whenCompleteAsync((binding, failure) -> {}, callers)
                 .thenApply(binding -> {
                     LOG.info("Bound Pekko Management (HTTPS) endpoint to: {}", binding.localAddress());
                     return Done.done();

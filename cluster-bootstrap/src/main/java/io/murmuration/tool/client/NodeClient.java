@@ -34,8 +34,9 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
@@ -144,7 +145,7 @@ public final class NodeClient {
                                 bytes.add(part, 0, (int) Math.min(part.length, bytesMax - bytes.size())))),
                         done -> new byte[0])
                 : bounded();
-        CompletableFuture<HttpResponse<byte[]>> pending = http.sendAsync(postRequest(path, body), handler);
+        Future<HttpResponse<byte[]>> pending = send(postRequest(path, body), handler);
         HttpResponse<byte[]> response = await(pending, timeout).orElseThrow(() -> {
             pending.cancel(true);
             return unreachable("no response within " + timeout.toMillis() + " ms");
@@ -160,7 +161,7 @@ public final class NodeClient {
         BodyHandler<byte[]> handler = head -> head.statusCode() == 200
                 ? BodySubscribers.mapping(BodySubscribers.ofFile(file, StandardOpenOption.WRITE), done -> new byte[0])
                 : bounded();
-        CompletableFuture<HttpResponse<byte[]>> pending = http.sendAsync(postRequest(path, Output.object()), handler);
+        Future<HttpResponse<byte[]>> pending = send(postRequest(path, Output.object()), handler);
         long began = System.nanoTime();
         long grewAt = began;
         long size = 0;
@@ -212,7 +213,7 @@ public final class NodeClient {
     }
 
     private ObjectNode exchange(HttpRequest request, Duration timeout) {
-        CompletableFuture<HttpResponse<byte[]>> pending = http.sendAsync(request, head -> bounded());
+        Future<HttpResponse<byte[]>> pending = send(request, head -> bounded());
         HttpResponse<byte[]> response = await(pending, timeout).orElseThrow(() -> {
             pending.cancel(true);
             return unreachable("no response within " + timeout.toMillis() + " ms");
@@ -242,7 +243,20 @@ public final class NodeClient {
         }
     }
 
-    private <T> Optional<T> await(CompletableFuture<T> pending, Duration timeout) {
+    /** Not {@code sendAsync}, whose result needs a free thread of the common pool. An interrupt cancels the request. */
+    private Future<HttpResponse<byte[]>> send(HttpRequest request, BodyHandler<byte[]> handler) {
+        FutureTask<HttpResponse<byte[]>> response = new FutureTask<>(() -> {
+            try {
+                return http.send(request, handler);
+            } catch (IOException copy) {
+                throw copy.getCause() instanceof Exception original ? original : copy;
+            }
+        });
+        Thread.startVirtualThread(response);
+        return response;
+    }
+
+    private <T> Optional<T> await(Future<T> pending, Duration timeout) {
         try {
             return Optional.of(pending.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
         } catch (TimeoutException late) {

@@ -13,4 +13,12 @@ public final class ScalaFutures {
     public static @Nullable CompletionStage<?> asStage(@Nullable Object value) {
         return value instanceof Future<?> future ? FutureConverters.asJava(future) : null;
     }
+
+    /**
+     * Whether a stage wraps a Scala future, as those of Pekko's Java API do. Such a stage runs a callback on the JDK's
+     * common pool unless it is given an executor, and the application may block all threads of that pool.
+     */
+    public static boolean isConverted(CompletionStage<?> stage) {
+        return stage.getClass().getName().startsWith("scala.");
+    }
 }

@@ -60,7 +60,7 @@ public final class ShardMetrics implements MeterBinder {
             return false;
         }
         if (registries.isEmpty()) {
-            system.getWhenTerminated().thenRun(this::close);
+            system.getWhenTerminated().thenRunAsync(this::close, Thread::startVirtualThread);
         }
         registries.add(registry);
         return true;

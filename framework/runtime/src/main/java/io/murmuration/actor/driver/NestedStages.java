@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,7 @@ public final class NestedStages {
     /**
      * Returns a future of the innermost value. Cancelling it cancels whatever is being awaited.
      *
-     * @param executor polls a future that takes no callback
+     * @param executor polls a future that takes no callback, and continues after one of Pekko's
      */
     public static CompletableFuture<@Nullable Object> flatten(CompletionStage<?> stage, Executor executor) {
         NestedStages stages = new NestedStages(executor);
@@ -56,13 +57,16 @@ public final class NestedStages {
             awaited = value;
             passOnCancellation();
             if (stage != null) {
-                var _ = stage.whenComplete((inner, failure) -> {
+                BiConsumer<@Nullable Object, @Nullable Throwable> next = (inner, failure) -> {
                     if (failure == null) {
                         await(inner, depth + 1);
                     } else {
                         result.completeExceptionally(failure);
                     }
-                });
+                };
+                var _ = ScalaFutures.isConverted(stage)
+                        ? stage.whenCompleteAsync(next, executor)
+                        : stage.whenComplete(next);
             } else if (value instanceof Future<?> future) {
                 poll(future, depth, 1);
             }
