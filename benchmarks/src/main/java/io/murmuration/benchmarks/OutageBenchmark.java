@@ -249,7 +249,8 @@ final class OutageBenchmark implements Callable<Integer> {
         private volatile double caughtUpSeconds;
 
         CatchUpWatcher(CounterCluster cluster, String leader, JvmNode follower, long started) {
-            end = CompletableFuture.runAsync(() -> watch(cluster.node(leader), follower, started));
+            end = CompletableFuture.runAsync(
+                    () -> watch(cluster.node(leader), follower, started), task -> new Thread(task).start());
         }
 
         private void watch(JvmNode leader, JvmNode follower, long started) {

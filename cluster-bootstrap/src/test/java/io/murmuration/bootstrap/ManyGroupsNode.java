@@ -50,10 +50,12 @@ final class ManyGroupsNode {
         return switch (words[0]) {
             case "start" -> start(Integer.parseInt(words[1]));
             case "start-one" ->
-                CompletableFuture.supplyAsync(() -> {
-                    groups.put(words[1], node.start(Group.of(words[1], machine())));
-                    return "started";
-                });
+                CompletableFuture.supplyAsync(
+                        () -> {
+                            groups.put(words[1], node.start(Group.of(words[1], machine())));
+                            return "started";
+                        },
+                        task -> new Thread(task).start());
             case "stop-one" -> Murmuration.get(node.system()).stop(words[1]).thenApply(done -> "stopped");
             case "add-all" -> addAll();
             case "add" -> add(words[1], false);
@@ -65,13 +67,15 @@ final class ManyGroupsNode {
     }
 
     private CompletionStage<String> start(int count) {
-        return CompletableFuture.supplyAsync(() -> {
-            for (int group = 1; group <= count; group++) {
-                String name = "g" + group;
-                groups.put(name, node.start(Group.of(name, machine())));
-            }
-            return "started";
-        });
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    for (int group = 1; group <= count; group++) {
+                        String name = "g" + group;
+                        groups.put(name, node.start(Group.of(name, machine())));
+                    }
+                    return "started";
+                },
+                task -> new Thread(task).start());
     }
 
     private CompletionStage<String> add(String group, boolean breaks) {

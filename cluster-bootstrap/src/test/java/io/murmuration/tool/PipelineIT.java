@@ -54,12 +54,14 @@ final class PipelineIT {
         AtomicLong calls = new AtomicLong();
         JvmChild.ready("");
         JvmChild.serve(request -> switch (request) {
-            case "create" -> CompletableFuture.supplyAsync(() -> create(crm));
+            case "create" -> CompletableFuture.supplyAsync(() -> create(crm), task -> new Thread(task).start());
             case "load" ->
-                CompletableFuture.supplyAsync(() -> {
-                    call(crm, calls);
-                    return "";
-                });
+                CompletableFuture.supplyAsync(
+                        () -> {
+                            call(crm, calls);
+                            return "";
+                        },
+                        task -> new Thread(task).start());
             case "calls" -> CompletableFuture.completedFuture(calls.toString());
             case "leads" ->
                 CompletableFuture.completedFuture("" + IntStream.range(0, 3).anyMatch(((FeedAccess) crm)::leads));

@@ -115,7 +115,8 @@ class ShardedBackupIT {
         awaitBalanced(original);
         checkRoutes();
         AtomicBoolean loading = new AtomicBoolean(true);
-        CompletableFuture<Void> load = CompletableFuture.runAsync(() -> load(original, loading));
+        CompletableFuture<Void> load =
+                CompletableFuture.runAsync(() -> load(original, loading), task -> new Thread(task).start());
         Path earlier = root.resolve("earlier");
         Path backup = root.resolve("backup");
         try {

@@ -66,8 +66,8 @@ final class LargestResultNode {
     public static void main(String[] options) {
         MurmurationNode.run(options, node -> {
             Replica<?> replica = node.start(Group.of(GROUP, machine()));
-            JvmChild.serve(request ->
-                    CompletableFuture.supplyAsync(() -> String.valueOf(answer(replica, request.split(" ", -1)))));
+            JvmChild.serve(request -> CompletableFuture.supplyAsync(
+                    () -> String.valueOf(answer(replica, request.split(" ", -1))), task -> new Thread(task).start()));
             JvmChild.ready("");
         });
     }

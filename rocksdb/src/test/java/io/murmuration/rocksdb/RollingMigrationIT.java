@@ -74,7 +74,8 @@ final class RollingMigrationIT {
                 assertThat(accountOn(n)).isEqualTo(new Euros(balance).toString());
                 int node = n;
                 Replica<?> caller = replicas.get(n % 3 + 1);
-                var upgraded = CompletableFuture.supplyAsync(() -> upgrade(cluster, node));
+                var upgraded =
+                        CompletableFuture.supplyAsync(() -> upgrade(cluster, node), task -> new Thread(task).start());
                 while (!upgraded.isDone()) {
                     credit(caller);
                 }

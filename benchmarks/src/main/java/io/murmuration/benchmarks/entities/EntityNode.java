@@ -68,7 +68,8 @@ public final class EntityNode {
             EntityNode self = new EntityNode(
                     member ? node.start(Group.of("items", machine())) : node.client("items", Put.class, Writes.class),
                     start);
-            JvmChild.serve(request -> CompletableFuture.supplyAsync(() -> self.answer(request.split(" ", -1)))
+            JvmChild.serve(request -> CompletableFuture.supplyAsync(
+                            () -> self.answer(request.split(" ", -1)), task -> new Thread(task).start())
                     .thenCompose(answer -> answer.thenApply(String::valueOf)));
             JvmChild.ready("");
         });

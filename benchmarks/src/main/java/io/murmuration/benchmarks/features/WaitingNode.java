@@ -88,7 +88,8 @@ public final class WaitingNode {
                     member
                             ? node.start(Group.of("waiting", machine()))
                             : node.client("waiting", Change.class, Question.class));
-            JvmChild.serve(request -> CompletableFuture.supplyAsync(() -> self.answer(request.split(" ", -1)))
+            JvmChild.serve(request -> CompletableFuture.supplyAsync(
+                            () -> self.answer(request.split(" ", -1)), task -> new Thread(task).start())
                     .thenCompose(answer -> answer.thenApply(String::valueOf)));
             JvmChild.ready("");
         });

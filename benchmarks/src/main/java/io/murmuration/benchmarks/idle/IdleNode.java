@@ -34,7 +34,9 @@ final class IdleNode {
     private CompletionStage<String> answer(MurmurationNode node, String request) {
         String[] words = request.split(" ", -1);
         return switch (words[0]) {
-            case "start" -> CompletableFuture.supplyAsync(() -> start(node, Integer.parseInt(words[1])));
+            case "start" ->
+                CompletableFuture.supplyAsync(
+                        () -> start(node, Integer.parseInt(words[1])), task -> new Thread(task).start());
             case "add-all" -> addAll();
             case "led" -> led();
             case "traffic" -> CompletableFuture.completedFuture(Traffic.counts());

@@ -19,7 +19,7 @@ public final class LeaderRefresh {
         long now = System.nanoTime();
         if (running.isDone() && now - lastStart >= INTERVAL_NANOS) {
             lastStart = now;
-            running = CompletableFuture.runAsync(search);
+            running = CompletableFuture.runAsync(search, task -> new Thread(task).start());
         }
     }
 }

@@ -53,10 +53,11 @@ final class PaymentsNode {
                             node.start(Group.of("group", MACHINE)),
                             node.start(ShardedGroup.of(
                                     "service", MACHINE, Change.class, pay -> "all", ShardSettings.ofShards(1))));
-            JvmChild.serve(request ->
-                    CompletableFuture.supplyAsync(() -> Murmuration.get(node.system()).replicas().stream()
+            JvmChild.serve(request -> CompletableFuture.supplyAsync(
+                    () -> Murmuration.get(node.system()).replicas().stream()
                             .map(replica -> answer(replica, request))
-                            .collect(Collectors.joining(" "))));
+                            .collect(Collectors.joining(" ")),
+                    task -> new Thread(task).start()));
             JvmChild.ready(clients.stream()
                     .map(client -> String.valueOf(HttpApi.of(node.system(), client)
                             .command(Pay.class)

@@ -88,10 +88,12 @@ record TableJobs(GroupClient client, FeedConsumer<Jobs.Finish> consumer) impleme
 
     /** Lists the events after each shard's offset, as their shard, offset, step and job. */
     CompletionStage<String> events(List<String> offsets) {
-        return CompletableFuture.supplyAsync(() -> consumer.after(offsets::get).stream()
-                .map(event -> event.shard() + " " + event.offset() + " "
-                        + event.value().step() + " " + event.value().job())
-                .collect(Collectors.joining(JobsNode.SEPARATOR)));
+        return CompletableFuture.supplyAsync(
+                () -> consumer.after(offsets::get).stream()
+                        .map(event -> event.shard() + " " + event.offset() + " "
+                                + event.value().step() + " " + event.value().job())
+                        .collect(Collectors.joining(JobsNode.SEPARATOR)),
+                task -> new Thread(task).start());
     }
 
     private static StateMachine<Entities<Worker>> machine() {

@@ -56,7 +56,8 @@ final class ExplainCommand implements Callable<Integer> {
         Optional<RunFile> runFile = RunFile.read(connection.dir());
         List<CompletableFuture<Diagnosis>> asked = new ArrayList<>();
         for (URI url : connection.urls()) {
-            asked.add(CompletableFuture.supplyAsync(() -> diagnose(url, runFile, limit)));
+            asked.add(CompletableFuture.supplyAsync(
+                    () -> diagnose(url, runFile, limit), task -> new Thread(task).start()));
         }
         return asked.stream().map(CompletableFuture::join).toList();
     }

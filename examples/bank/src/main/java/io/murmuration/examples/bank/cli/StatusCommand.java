@@ -67,7 +67,7 @@ final class StatusCommand implements Callable<Integer> {
         List<NodeState> states = NodeState.of(connection.dir());
         List<CompletableFuture<Line>> asked = new ArrayList<>();
         for (URI url : urls) {
-            asked.add(CompletableFuture.supplyAsync(() -> line(url, states, limit)));
+            asked.add(CompletableFuture.supplyAsync(() -> line(url, states, limit), task -> new Thread(task).start()));
         }
         return asked.stream().map(CompletableFuture::join).toList();
     }
