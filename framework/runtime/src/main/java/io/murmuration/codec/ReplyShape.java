@@ -25,6 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.SequencedCollection;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -56,6 +57,9 @@ final class ReplyShape {
 
     /** Earlier releases can fail to verify a reply with many keys. They hash it as lost, also in their snapshots. */
     private static final String MAP_KEYS = "maps may have any keys\n";
+
+    /** Earlier releases compare an unmodifiable view of one without its order. */
+    private static final String SEQUENCED = "sequenced collections are like lists\n";
 
     private final CborSerializer cbor;
     private final ObjectMapper mapper;
@@ -154,6 +158,9 @@ final class ReplyShape {
             }
             if (type.getContentType() != null) {
                 held.add(type.getContentType());
+            }
+            if (raw == SequencedCollection.class) {
+                notes.add(SEQUENCED);
             }
             return "holds others";
         }

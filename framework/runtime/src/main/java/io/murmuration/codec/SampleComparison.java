@@ -104,6 +104,13 @@ public final class SampleComparison {
     }
 
     private static String describe(String path, @Nullable Object before, @Nullable Object after) {
+        if (before != null
+                && after != null
+                && before.getClass() != after.getClass()
+                && before.toString().equals(after.toString())) {
+            return path + " was a " + before.getClass().getTypeName() + " and came back as a "
+                    + after.getClass().getTypeName() + ", which it does not equal";
+        }
         return path + " was " + before + " and came back as " + after;
     }
 }

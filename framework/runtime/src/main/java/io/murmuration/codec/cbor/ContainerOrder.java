@@ -10,10 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.concurrent.PriorityBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -60,13 +64,39 @@ record ContainerOrder(
             return SEQUENCE;
         }
         // Views such as Collections.unmodifiableSet hide their class, but hand out the spliterator of what they wrap.
-        Spliterator<?> elements =
-                (container instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) container).spliterator();
+        Spliterator<?> elements = spliteratorOf(container);
         boolean ordered = elements.hasCharacteristics(Spliterator.ORDERED);
         if (elements.hasCharacteristics(Spliterator.SORTED) && (container instanceof Map || container instanceof Set)) {
             return new ContainerOrder(true, true, elements.getComparator());
         }
+        if (container instanceof SequencedCollection || container instanceof SequencedMap) {
+            return ofSequenced(container);
+        }
         // A singleton reports an order that it cannot show.
         return ordered && elements.getClass() != SINGLETON_SPLITERATOR ? SEQUENCE : UNDEFINED;
+    }
+
+    /** The spliterator of a reversed view reports no comparator, and for some classes not even an order. */
+    private static ContainerOrder ofSequenced(Object container) {
+        if (!container.getClass().getName().startsWith("java.util.Collections$UnmodifiableSequenced")) {
+            return SEQUENCE;
+        }
+        Spliterator<?> backwards = switch (container) {
+            case SequencedMap<?, ?> map -> spliteratorOf(map.reversed());
+            case SequencedSet<?> set -> spliteratorOf(set.reversed());
+            default -> Spliterators.emptySpliterator();
+        };
+        if (!backwards.hasCharacteristics(Spliterator.SORTED)) {
+            return SEQUENCE;
+        }
+        Comparator<?> comparator = Collections.reverseOrder(backwards.getComparator());
+        // Any other comparator would be refused, and a log in which such a value was accepted must replay alike.
+        return StockComparators.codeOf(comparator) == StockComparators.UNKNOWN
+                ? SEQUENCE
+                : new ContainerOrder(true, true, comparator);
+    }
+
+    private static Spliterator<?> spliteratorOf(Object container) {
+        return (container instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) container).spliterator();
     }
 }

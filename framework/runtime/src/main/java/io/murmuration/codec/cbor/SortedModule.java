@@ -33,6 +33,13 @@ import org.jspecify.annotations.Nullable;
  * only compared, never decoded. Elements need not be comparable.
  */
 public final class SortedModule extends Module {
+    /**
+     * A snapshot restores this view as a list, so both must compare alike, except in fingerprints, which are stored.
+     * Not every {@code SequencedCollection} counts, because the values of a hash map become one when it is restored.
+     */
+    private static final Class<?> SEQUENCED_VIEW =
+            Collections.unmodifiableSequencedCollection(List.of()).getClass();
+
     @Override
     public String getModuleName() {
         return "murmuration-sorted";
@@ -112,7 +119,7 @@ public final class SortedModule extends Module {
                 for (Map.Entry<?, ?> entry : map.entrySet()) {
                     elements.add(alone(Collections.singletonMap(entry.getKey(), entry.getValue()), out, provider));
                 }
-            } else if (value instanceof Collection<?> set && !hasOrder(set)) {
+            } else if (value instanceof Collection<?> set && !hasOrder(set, WriteMode.of(provider))) {
                 for (Object element : set) {
                     elements.add(alone(only(element, set), out, provider));
                 }
@@ -150,8 +157,10 @@ public final class SortedModule extends Module {
             return one;
         }
 
-        private static boolean hasOrder(Collection<?> values) {
-            return values instanceof List || (values instanceof Queue && !(values instanceof PriorityQueue));
+        private static boolean hasOrder(Collection<?> values, WriteMode mode) {
+            return values instanceof List
+                    || (values instanceof Queue && !(values instanceof PriorityQueue))
+                    || (mode == WriteMode.CANONICAL && values.getClass() == SEQUENCED_VIEW);
         }
 
         private byte[] alone(Object element, JsonGenerator like, SerializerProvider provider) throws IOException {

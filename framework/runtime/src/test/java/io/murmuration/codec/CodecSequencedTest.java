@@ -1,0 +1,131 @@
+package io.murmuration.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.Group;
+import io.murmuration.actor.codec.CodecTypes;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.machine.Command;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Sequenced collections and their views keep their order, and hash like the copies that a snapshot restores. */
+class CodecSequencedTest {
+    private static final List<String> NAMES = List.of("m", "Z", "a", "q");
+
+    private static ActorSystem<Void> system;
+
+    record Line(SequencedCollection<String> names) implements Command<Void> {}
+
+    record Members(SequencedSet<String> names) implements Command<Void> {}
+
+    record Scores(SequencedMap<String, Long> byName) implements Command<Void> {}
+
+    @BeforeAll
+    static void start() {
+        system = CodecUserTest.system("");
+    }
+
+    @AfterAll
+    static void stop() {
+        ActorTestKit.shutdown(system);
+    }
+
+    private static Codec codec(Object initial, Class<?> commands) {
+        return GroupCodec.forGroup(system, Group.of("g", CodecTypes.machine(initial, commands)));
+    }
+
+    private static <T> T copy(T value, Class<T> type) {
+        return type.cast(codec(0L, type).copy(value));
+    }
+
+    private static <M extends SequencedMap<String, Long>> M filled(M map) {
+        NAMES.forEach(name -> map.put(name, 1L));
+        return map;
+    }
+
+    private static TreeSet<String> sorted(Comparator<String> order) {
+        TreeSet<String> set = new TreeSet<>(order);
+        set.addAll(NAMES);
+        return set;
+    }
+
+    static Stream<Object> values() {
+        LinkedHashSet<String> linked = new LinkedHashSet<>(NAMES);
+        linked.addFirst("q");
+        TreeMap<String, Long> tree = filled(new TreeMap<>());
+        return Stream.of(
+                new Line(NAMES.reversed()),
+                new Line(linked.reversed()),
+                new Line(Collections.unmodifiableSequencedCollection(linked).reversed()),
+                new Line(Collections.unmodifiableSequencedCollection(new TreeSet<>(NAMES))
+                        .reversed()),
+                new Members(linked),
+                new Members(linked.reversed()),
+                new Members(Collections.unmodifiableSequencedSet(linked).reversed()),
+                new Members(new TreeSet<>(NAMES).reversed()),
+                new Members(Collections.unmodifiableSequencedSet(sorted(Comparator.comparing(name -> name)))
+                        .reversed()),
+                new Scores(filled(new LinkedHashMap<>()).reversed()),
+                new Scores(tree.reversed()),
+                new Scores(Collections.unmodifiableSequencedMap(
+                        Collections.unmodifiableSortedMap(tree).reversed())));
+    }
+
+    @ParameterizedTest
+    @MethodSource("values")
+    void aCopyHasTheSameOrderAndHash(Object value) throws IOException {
+        Codec codec = codec(0L, value.getClass());
+        Object restored = codec.decodeState(codec.encodeState(value, Long.MAX_VALUE));
+        Encoded encoded = codec.encode(value);
+        ValueJson json = ValueJson.of(codec);
+
+        assertThat(List.of(
+                        restored,
+                        codec.decode(encoded),
+                        json.read(json.write(value, encoded.serializer(), encoded.manifest()))))
+                .allSatisfy(copy -> assertThat(copy).hasToString(value.toString()));
+        assertThat(codec.hashState(restored, () -> false)).isEqualTo(codec.hashState(value, () -> false));
+        assertThat(codec.canonical(restored, codec.encode(restored)))
+                .as("what members compare if it is a reply")
+                .isEqualTo(codec.canonical(value, encoded));
+    }
+
+    @Test
+    void keepsAComparatorBehindAReversedUnmodifiableView() {
+        Members members = new Members(Collections.unmodifiableSequencedSet(sorted(String.CASE_INSENSITIVE_ORDER))
+                .reversed());
+        Scores scores =
+                new Scores(Collections.unmodifiableSequencedMap(filled(new TreeMap<>(String.CASE_INSENSITIVE_ORDER)))
+                        .reversed());
+
+        assertThat(copy(members, Members.class).names().contains("z")).isTrue();
+        assertThat(copy(scores, Scores.class).byName().get("z")).isOne();
+        assertThat(copy(members, Members.class).names()).containsExactly("Z", "q", "m", "a");
+    }
+
+    @Test
+    void namesTheClassesIfAnInitialStateDiffersOnlyInThem() {
+        assertThatThrownBy(() -> codec(new Line(Collections.unmodifiableSequencedCollection(NAMES)), Line.class))
+                .hasMessageContainingAll("Line.names", "UnmodifiableSequencedCollection", "ArrayList");
+    }
+}
