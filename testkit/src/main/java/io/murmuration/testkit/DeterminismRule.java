@@ -46,11 +46,12 @@ public final class DeterminismRule {
     private static final String META_RANDOM = "use Meta.newRandom()";
     private static final String IN_COMMAND = "read it before creating the command, and put the value into the command";
     private static final String NAME_IT = "specify the locale, zone or charset";
+    private static final String SAME_THREAD = "do the work on the calling thread";
 
     /**
      * Members that a fold must not reach.
      *
-     * @param owner a fully qualified class name, or a package prefix that ends with a dot
+     * @param owner a fully qualified class name, or a prefix that ends with a dot or, for nested classes, a dollar sign
      * @param members the names of the methods and constructors, or empty for all
      * @param parameters matches the parameter types
      * @param instead the remedy
@@ -70,7 +71,7 @@ public final class DeterminismRule {
 
         boolean covers(AccessTarget target, JavaClass holder) {
             String type = holder.getName();
-            boolean owned = owner.endsWith(".") ? type.startsWith(owner) : type.equals(owner);
+            boolean owned = owner.endsWith(".") || owner.endsWith("$") ? type.startsWith(owner) : type.equals(owner);
             return owned
                     && (members.isEmpty() || members.contains(target.getName()))
                     && parameters.test(parametersOf(target));
@@ -96,6 +97,10 @@ public final class DeterminismRule {
             Forbidden.any("java.lang.Integer", IN_COMMAND, "getInteger"),
             Forbidden.any("java.lang.Long", IN_COMMAND, "getLong"),
             Forbidden.any("java.lang.System", "compare contents", "identityHashCode"),
+            Forbidden.any("java.util.Objects", "compare contents", "toIdentityString"),
+            Forbidden.any("java.lang.System", IN_COMMAND, "in", "console"),
+            Forbidden.any("java.lang.IO", IN_COMMAND, "readln"),
+            Forbidden.all("java.lang.ScopedValue", IN_COMMAND),
             Forbidden.any("java.time.Instant", META_TIME, "now"),
             Forbidden.any("java.time.LocalDate", META_TIME, "now"),
             Forbidden.any("java.time.LocalTime", META_TIME, "now"),
@@ -107,6 +112,8 @@ public final class DeterminismRule {
             Forbidden.any("java.time.YearMonth", META_TIME, "now"),
             Forbidden.any("java.time.MonthDay", META_TIME, "now"),
             Forbidden.all("java.time.Clock", META_TIME),
+            Forbidden.all("java.time.InstantSource", META_TIME),
+            Forbidden.any("java.time.chrono.", META_TIME, "now", "dateNow"),
             Forbidden.exactly("java.util.Date", 0, META_TIME, NEW),
             Forbidden.any("java.util.Calendar", META_TIME, "getInstance"),
             Forbidden.any("java.util.GregorianCalendar", META_TIME, NEW),
@@ -114,6 +121,26 @@ public final class DeterminismRule {
             Forbidden.any("java.util.TimeZone", NAME_IT, "getDefault"),
             Forbidden.any("java.util.Locale", NAME_IT, "getDefault"),
             Forbidden.any("java.nio.charset.Charset", NAME_IT, "defaultCharset"),
+            Forbidden.exactly(
+                    "java.text.",
+                    0,
+                    NAME_IT,
+                    "getInstance",
+                    "getNumberInstance",
+                    "getIntegerInstance",
+                    "getCurrencyInstance",
+                    "getPercentInstance",
+                    "getCompactNumberInstance"),
+            Forbidden.any(
+                    "java.time.format.DateTimeFormatter",
+                    "let the caller format the reply",
+                    "ofLocalizedDate",
+                    "ofLocalizedTime",
+                    "ofLocalizedDateTime",
+                    "ofLocalizedPattern"),
+            Forbidden.any("java.util.Locale", IN_COMMAND, "availableLocales", "getAvailableLocales"),
+            Forbidden.any("java.util.Currency", IN_COMMAND, "availableCurrencies", "getAvailableCurrencies"),
+            Forbidden.any("java.util.TimeZone", IN_COMMAND, "availableIDs", "getAvailableIDs"),
             Forbidden.exactly("java.lang.String", 0, NAME_IT, "toLowerCase", "toUpperCase", "getBytes"),
             new Forbidden("java.lang.String", List.of(NEW), BYTES_ALONE::contains, NAME_IT),
             Forbidden.exactly("java.lang.String", 2, NAME_IT, "format"),
@@ -125,14 +152,20 @@ public final class DeterminismRule {
             Forbidden.all("java.util.concurrent.ThreadLocalRandom", META_RANDOM),
             Forbidden.all("java.security.SecureRandom", META_RANDOM),
             Forbidden.any("java.util.random.RandomGenerator", META_RANDOM, "of", "getDefault"),
+            Forbidden.any("java.util.random.RandomGenerator$", META_RANDOM, "of"),
+            Forbidden.any("java.util.random.RandomGeneratorFactory", META_RANDOM, "getDefault"),
+            Forbidden.exactly("java.util.random.RandomGeneratorFactory", 0, META_RANDOM, "create"),
             Forbidden.any("java.util.UUID", META_RANDOM, "randomUUID"),
             Forbidden.exactly("java.util.Collections", 1, META_RANDOM, "shuffle"),
             Forbidden.all("java.util.IdentityHashMap", "compare contents"),
             Forbidden.all("java.util.WeakHashMap", "keep what the state needs in the state"),
             Forbidden.any("java.lang.Enum", "use its name", "hashCode"),
-            Forbidden.all("java.lang.Thread", "do the work on the calling thread"),
-            Forbidden.all("java.util.concurrent.Executors", "do the work on the calling thread"),
-            Forbidden.all("java.util.concurrent.ForkJoinPool", "do the work on the calling thread"),
+            Forbidden.all("java.lang.Thread", SAME_THREAD),
+            Forbidden.all("java.lang.Thread$Builder", SAME_THREAD),
+            Forbidden.all("java.util.concurrent.StructuredTaskScope", SAME_THREAD),
+            Forbidden.any("java.util.stream.Gatherers", SAME_THREAD, "mapConcurrent"),
+            Forbidden.all("java.util.concurrent.Executors", SAME_THREAD),
+            Forbidden.all("java.util.concurrent.ForkJoinPool", SAME_THREAD),
             Forbidden.all("java.nio.file.", IN_COMMAND),
             Forbidden.any("java.io.File", IN_COMMAND, "exists", "length", "list", "listFiles", "lastModified"),
             Forbidden.all("java.io.FileInputStream", IN_COMMAND),

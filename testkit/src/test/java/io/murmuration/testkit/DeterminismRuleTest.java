@@ -12,19 +12,29 @@ import java.io.FileReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
+import java.text.ListFormat;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.chrono.IsoChronology;
+import java.time.format.DateTimeFormatter;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.random.RandomGeneratorFactory;
+import java.util.stream.Gatherers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The determinism rule flags code that may differ between nodes, and accepts a pure fold. */
 final class DeterminismRuleTest {
@@ -37,6 +47,47 @@ final class DeterminismRuleTest {
             next.put(new String(new byte[] {65}, StandardCharsets.UTF_8), 1L);
             next.put(String.format(Locale.ROOT, "%d", 1), new Random(meta.index()).nextLong());
             return next;
+        }
+    }
+
+    static final class PureWithPatterns {
+        record Order(String item, int count) {}
+
+        int fold(Object command, List<Integer> counts, Meta meta) {
+            Collections.shuffle(
+                    counts, RandomGeneratorFactory.of("L32X64MixRandom").create(meta.index()));
+            return switch (command) {
+                case Order(String item, int _) when item.isEmpty() -> 0;
+                case Order(String _, int count) -> Math.clamp(count, 1, 9);
+                case TimeUnit _ ->
+                    counts.reversed().stream()
+                            .gather(Gatherers.windowFixed(2))
+                            .toList()
+                            .size();
+                default -> -1;
+            };
+        }
+    }
+
+    static final class NewerApis {
+        List<Object> fold(ScopedValue<String> tenant, Thread.Builder threads) throws InterruptedException, IOException {
+            Thread.sleep(Duration.ZERO);
+            return List.of(
+                    Thread.ofVirtual(),
+                    threads.start(() -> {}),
+                    Gatherers.mapConcurrent(2, each -> each),
+                    tenant.get(),
+                    IO.readln(),
+                    System.in.read(),
+                    InstantSource.system(),
+                    IsoChronology.INSTANCE.dateNow(),
+                    RandomGenerator.getDefault(),
+                    RandomGenerator.SplittableGenerator.of("L32X64MixRandom"),
+                    RandomGeneratorFactory.of("L32X64MixRandom").create(),
+                    Objects.toIdentityString(tenant),
+                    ListFormat.getInstance(),
+                    DateTimeFormatter.ofLocalizedPattern("yMMM"),
+                    Locale.availableLocales());
         }
     }
 
@@ -157,8 +208,34 @@ final class DeterminismRuleTest {
                 .hasMessageContaining("DeterminismRuleTest.java:");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Thread.sleep",
+                "Thread.ofVirtual",
+                "Builder.start",
+                "Gatherers.mapConcurrent",
+                "ScopedValue.get",
+                "IO.readln",
+                "System.in",
+                "InstantSource.system",
+                "IsoChronology.dateNow",
+                "RandomGenerator.getDefault",
+                "SplittableGenerator.of",
+                "RandomGeneratorFactory.create",
+                "Objects.toIdentityString",
+                "ListFormat.getInstance",
+                "DateTimeFormatter.ofLocalizedPattern",
+                "Locale.availableLocales"
+            })
+    void reportsTheNewerApisOfTheJdk(String member) {
+        assertThatThrownBy(() -> rule(NewerApis.class).check(new ClassFileImporter().importClasses(NewerApis.class)))
+                .hasMessageContaining("NewerApis.fold -> " + member + " may differ");
+    }
+
     @Test
     void letsAPureFoldPass() {
+        rule(PureWithPatterns.class).check(new ClassFileImporter().importClasses(PureWithPatterns.class));
         rule(Pure.class).check(new ClassFileImporter().importClasses(Pure.class));
     }
 
