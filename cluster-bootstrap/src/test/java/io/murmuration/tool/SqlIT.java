@@ -247,6 +247,18 @@ final class SqlIT {
     }
 
     @Test
+    void aTimeInAListOrStructKeepsItsEra() {
+        assertThat(jsonl("select ['-infinity', 'infinity', '0001-01-01', '0001-12-31 (BC)']::timestamp[] as times"))
+                .isEqualTo("{\"times\":[\"-infinity\",\"infinity\",\"0001-01-01T00:00:00\",\"0000-12-31T00:00:00\"]}");
+    }
+
+    @Test
+    void printsAnInstantWithNanoseconds() {
+        assertThat(jsonl("select (_value->>'time')::timestamptz_ns as time from entities where _key = 'b'"))
+                .contains("12:00:00.123456001");
+    }
+
+    @Test
     void aValueThatDoesNotFitIsReportedWithEveryQueryOfItsTable() {
         CommandRun run = CommandRun.of("sql", copy, "select max(length(huge)) from entities")
                 .exits(0);
@@ -280,6 +292,7 @@ final class SqlIT {
         for (String query : List.of(
                 "select _key as key, 'GOLD' as tier from entities where tier <> 'PREMIUM'",
                 "from books where 'PREMIUM' in tiers",
+                "from books where 'PREMIUM' = any(tiers)",
                 "from books where list_has_any(tiers, ['GOLD', 'PREMIUM'])",
                 "from entities e join _timers using (_key) where e._type = 'Item'")) {
             assertThat(CommandRun.of("sql", copy, query).exits(2).err()).contains("is never");
@@ -301,7 +314,8 @@ final class SqlIT {
                         + " 'gold' and contains(tier, 'OL') and (_value->>'tier') = 'GOLD'"
                         + " and (links->>'tier') is distinct from 'x'"))
                 .isEqualTo("{\"n\":2}");
-        assertThat(jsonl("from books where 'BASIC' in tiers")).isEmpty();
+        assertThat(jsonl("from books where 'BASIC' in tiers or 'BASIC' = any(tiers)"))
+                .isEmpty();
         assertThat(jsonl("from entities where 'x' in (tier, text)")).isEmpty();
         assertThat(jsonl("from _timers where _type = 'Drop'")).isEmpty();
     }

@@ -169,6 +169,10 @@ final class ConstantCheck {
                 && COMPARISONS.contains(node.path("comparison_type").asText())) {
             flatten(node.at("/subquery/node/select_list/0"), operands);
             compare(node.path("child"), operands, String::equals, aliases);
+            if (node.at("/subquery/node/from_table/type").asText().equals("EMPTY")) {
+                // The parser makes that of ANY with a list, which may be a column.
+                operands.forEach(list -> compare(list, List.of(node.path("child")), String::equals, aliases));
+            }
         }
     }
 

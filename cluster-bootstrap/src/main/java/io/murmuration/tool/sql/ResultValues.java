@@ -29,6 +29,8 @@ final class ResultValues {
     /** The driver returns infinity as a date beyond this year. */
     private static final int YEAR_MAX = 200_000;
 
+    private static final LocalDateTime YEAR_ONE = LocalDateTime.of(1, 1, 1, 0, 0);
+
     private ResultValues() {}
 
     static JsonNode of(ResultSet row, int column, String type) throws SQLException {
@@ -36,7 +38,7 @@ final class ResultValues {
         boolean isLocal = type.startsWith("TIMESTAMP")
                 && !type.contains(" ")
                 && !type.endsWith("]")
-                && !type.equals("TIMESTAMPTZ");
+                && !type.startsWith("TIMESTAMPTZ");
         return of(isLocal ? row.getObject(column, LocalDateTime.class) : row.getObject(column));
     }
 
@@ -67,7 +69,13 @@ final class ResultValues {
             // Line breaks can only be white space there.
             return NODES.rawValueNode(new RawValue(value.toString().replaceAll("[\\r\\n\\t]", " ")));
         }
-        return NODES.textNode(timeOrText(value instanceof Timestamp time ? time.toLocalDateTime() : value));
+        return NODES.textNode(timeOrText(value instanceof Timestamp time ? localOf(time) : value));
+    }
+
+    /** The driver has no other class for a time in a list or struct, and its own conversion drops the era. */
+    private static LocalDateTime localOf(Timestamp time) {
+        LocalDateTime local = time.toLocalDateTime();
+        return time.before(Timestamp.valueOf(YEAR_ONE)) ? local.withYear(1 - local.getYear()) : local;
     }
 
     private static Map<?, ?> fieldsOf(Object struct) throws SQLException {
