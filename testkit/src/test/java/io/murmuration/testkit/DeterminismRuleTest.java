@@ -71,7 +71,7 @@ final class DeterminismRuleTest {
 
     static final class NewerApis {
         List<Object> fold(ScopedValue<String> tenant, Thread.Builder threads) throws InterruptedException, IOException {
-            Thread.sleep(Duration.ZERO);
+            Thread.currentThread().join(Duration.ZERO);
             return List.of(
                     Thread.ofVirtual(),
                     threads.start(() -> {}),
@@ -211,7 +211,7 @@ final class DeterminismRuleTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "Thread.sleep",
+                "Thread.join",
                 "Thread.ofVirtual",
                 "Builder.start",
                 "Gatherers.mapConcurrent",
