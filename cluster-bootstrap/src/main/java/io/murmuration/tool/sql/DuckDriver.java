@@ -23,7 +23,7 @@ public final class DuckDriver {
     private DuckDriver() {}
 
     /** Tries the given jar, or else the class path and the directory of the tool's jar. */
-    public static Driver load(@Nullable Path given) throws IOException, SQLException {
+    public static Driver load(@Nullable Path given) throws IOException {
         String version = ResourceBundle.getBundle("murmuration.build").getString("duckdb.version");
         ClassLoader own = DuckDriver.class.getClassLoader();
         Path directory = directoryOfTool();
@@ -48,6 +48,8 @@ public final class DuckDriver {
                 throw CommandException.unusable("SQL needs DuckDB's driver " + version + ", but found " + found
                         + ". Name the right jar with --driver, or leave that option out and " + fetch);
             }
+        } catch (SQLException unusable) {
+            throw new IOException("DuckDB cannot start: " + unusable.getMessage(), unusable);
         }
         return driver;
     }
