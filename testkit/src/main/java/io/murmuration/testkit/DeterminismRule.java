@@ -71,7 +71,7 @@ public final class DeterminismRule {
 
         boolean covers(AccessTarget target, JavaClass holder) {
             String type = holder.getName();
-            boolean owned = owner.endsWith(".") || owner.endsWith("$") ? type.startsWith(owner) : type.equals(owner);
+            boolean owned = (owner.endsWith(".") || owner.endsWith("$")) ? type.startsWith(owner) : type.equals(owner);
             return owned
                     && (members.isEmpty() || members.contains(target.getName()))
                     && parameters.test(parametersOf(target));

@@ -69,6 +69,7 @@ final class DeterminismRuleTest {
         }
     }
 
+    @SuppressWarnings("JavaTimeDefaultTimeZone") // the rule must find that call
     static final class NewerApis {
         List<Object> fold(ScopedValue<String> tenant, Thread.Builder threads) throws InterruptedException, IOException {
             Thread.currentThread().join(Duration.ZERO);

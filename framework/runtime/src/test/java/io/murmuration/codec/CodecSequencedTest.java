@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.SequencedCollection;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
@@ -63,7 +64,7 @@ class CodecSequencedTest {
         return map;
     }
 
-    private static TreeSet<String> sorted(Comparator<String> order) {
+    private static NavigableSet<String> sorted(Comparator<String> order) {
         TreeSet<String> set = new TreeSet<>(order);
         set.addAll(NAMES);
         return set;
