@@ -9,11 +9,13 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.StdDateFormat;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Command;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.text.ParsePosition;
 import java.time.LocalDate;
 import java.time.YearMonth;
 import java.util.Currency;
@@ -148,7 +150,7 @@ class CodecJsonTest {
                 "'ids':['0a1b2c3d-0000-4000-8000-00000000002a']",
                 "'letters':[' ','5']",
                 "'dates':['2030-01-31T12:00:00.123+00:00']",
-                "'dates':['1500-02-29T00:00:00.000+00:00','+0000-01-01T00:00:00.000+00:00']",
+                "'dates':['1500-02-29T00:00:00.000+00:00']",
                 "'byId':{'0a1b2c3d-0000-4000-8000-00000000002a':'a'}",
                 "'byDate':{'2030-01-31T12:00:00.123+00:00':'a'}",
                 "'zone':'GMT'",
@@ -162,6 +164,18 @@ class CodecJsonTest {
     void readsWhatItWrites(String field) throws IOException {
         assertThat(new String(ValueJson.of(FIRST).writeByClass(read(field)), UTF_8).replace('"', '\''))
                 .isEqualTo("{" + field + "}");
+    }
+
+    @Test
+    void readsTheYearBeforeOneUnlessJacksonCannotParseIt() throws IOException {
+        String date = "+0000-01-01T00:00:00.000+00:00";
+        String field = "'dates':['" + date + "']";
+        if (new StdDateFormat().parse(date, new ParsePosition(0)) == null) { // Jackson 2.19 only writes it.
+            assertThatThrownBy(() -> read(field)).hasMessageContaining("is not a valid time");
+        } else {
+            assertThat(new String(ValueJson.of(FIRST).writeByClass(read(field)), UTF_8))
+                    .contains(date);
+        }
     }
 
     private static Price imported(Codec release, Price price) throws IOException {
