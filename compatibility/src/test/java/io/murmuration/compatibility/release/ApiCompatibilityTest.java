@@ -11,7 +11,9 @@ import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
 import japicmp.model.AccessModifier;
+import japicmp.model.FinalModifier;
 import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibilityChange;
 import japicmp.model.JApiField;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.nio.file.FileSystem;
@@ -152,6 +154,7 @@ final class ApiCompatibilityTest {
 
     /** The report of japicmp, in which * marks a source incompatibility and ! a binary one; empty if there is none. */
     private static String incompatibilities(List<JApiClass> types) {
+        types.forEach(ApiCompatibilityTest::acceptInheritedAdditions);
         List<JApiClass> broken = new ArrayList<>(types);
         broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible() && !hidesAField(type));
         Options options = Options.newDefault();
@@ -164,6 +167,17 @@ final class ApiCompatibilityTest {
                                 .toList())
                 .toList();
         return broken.isEmpty() ? "" : names + "\n" + new StdoutOutputGenerator(options, broken).generate();
+    }
+
+    /** A method that a class inherits from an interface can only break a subclass, and a final class had none. */
+    private static void acceptInheritedAdditions(JApiClass type) {
+        if (type.getFinalModifier().getOldModifier().equals(Optional.of(FinalModifier.FINAL))) {
+            for (JApiCompatibilityChange change : type.getCompatibilityChanges()) {
+                if (change.getType().name().endsWith("_ADDED_IN_IMPLEMENTED_INTERFACE")) {
+                    change.setSourceCompatible(true);
+                }
+            }
+        }
     }
 
     /** In a final class, japicmp does not report a public field that has lost its visibility. */
