@@ -124,7 +124,7 @@
     <!-- For the projects that the compatibility tests build. -->
     <kotlin.version>2.5.0</kotlin.version>
     <lombok.version>1.18.48</lombok.version>
-    <openapi-generator.version>7.29.0</openapi-generator.version>
+    <openapi-generator.version>7.27.0</openapi-generator.version>
     <spring-ai.version>1.1.2</spring-ai.version>
     <spring-ai-2.version>2.1.1</spring-ai-2.version>
     <spring-boot.version>3.5.16</spring-boot.version>

@@ -113,7 +113,7 @@ final class DataClassesIT {
                 "src/kotlin")) {
             kotlin.awaitExit(0);
         }
-        project.javac(classPath, "-parameters", "src/java/shop/Stock.java", "src/java/shop/Main.java");
+        project.javac(classPath, "-parameters", "-proc:full", "src/java/shop/Stock.java", "src/java/shop/Main.java");
         return classPath;
     }
 
