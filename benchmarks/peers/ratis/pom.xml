@@ -15,7 +15,7 @@
   <name>Murmuration: benchmark adapter for Apache Ratis</name>
 
   <properties>
-    <ratis.version>3.3.1</ratis.version>
+    <ratis.version>3.3.0</ratis.version>
   </properties>
 
   <dependencies>
