@@ -7,9 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.codec.CodecMigrationsTest.Second;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Command;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -68,6 +70,7 @@ class NestedMigrationsTest {
 
     private static Codec before;
     private static Codec after;
+    private static Codec purses;
 
     @BeforeAll
     static void start() {
@@ -82,6 +85,13 @@ class NestedMigrationsTest {
                 RELEASES.system(NestedMigrationsTest.class, "\"~Account\" = \"~OldAccount\"", migrations),
                 0L,
                 Account.class);
+        purses = Releases.codec(
+                RELEASES.system(
+                        NestedMigrationsTest.class,
+                        "\"~Purse\" = \"~OldAccount\"",
+                        "\"~Purse\" = \"~ToPurse\", \"~Price\" = \"~ToPrice\""),
+                0L,
+                Purse.class);
     }
 
     @AfterAll
@@ -113,8 +123,63 @@ class NestedMigrationsTest {
     }
 
     @Test
-    void migratesABuiltValueWhoseVersionTheDataOrItsFieldsShow() {
-        assertThat(migrated("beside").sums()).containsExactly(new Money(25_000), new Money(300));
+    void migratesABuiltValueWhoseVersionItsFieldsShow() {
         assertThat(migrated("former").tax()).contains(new Tax(25_000));
+    }
+
+    @Test
+    void aStoredValueBesideABuiltOneDoesNotShowItsVersion() {
+        assertThatThrownBy(() -> migrated("beside")).hasMessageContainingAll(Money.class.getName(), "putPOJO");
+    }
+
+    record Price(long amount, String currency) {}
+
+    record Purse(Price balance) implements Command<Long> {}
+
+    /** Version 2 has cents, and version 3 a currency too. */
+    static final class ToPrice extends JacksonMigration {
+        @Override
+        public int currentVersion() {
+            return 3;
+        }
+
+        @Override
+        public JsonNode transform(int from, JsonNode json) {
+            long amount = json.get("amount").asLong();
+            return ((ObjectNode) json)
+                    .put("amount", from < 2 ? amount * 100 : amount)
+                    .put("currency", "EUR");
+        }
+    }
+
+    static final class ToPurse extends Second {
+        @Override
+        public JsonNode transform(int from, JsonNode json) {
+            ObjectNode purse = (ObjectNode) json;
+            ObjectNode balance =
+                    purse.putObject("balance").put("amount", purse.remove("fee").asLong());
+            if (purse.remove("how").asText().equals("current")) {
+                balance.put("currency", "USD");
+            }
+            return purse;
+        }
+    }
+
+    /** {@code inner} is what the manifest says about the version of the inner class. */
+    private static Object purse(String how, String inner) {
+        Encoded old = before.encode(new OldAccount(how, 250, Optional.of(new Euros(3))));
+        return purses.decode(new Encoded(old.serializer(), old.manifest() + inner, old.bytes()));
+    }
+
+    @Test
+    void theStoredVersionOfAClassDoesNotShowThatOfABuiltValue() {
+        assertThatThrownBy(() -> purse("current", "+" + Price.class.getName() + "#2"))
+                .hasMessageContainingAll(Price.class.getName(), "putPOJO");
+    }
+
+    @Test
+    void refusesABuiltValueThatCouldBeOfAVersionInBetween() {
+        assertThatThrownBy(() -> purse("cents", "")).hasMessageContainingAll(Price.class.getName(), "putPOJO");
+        assertThat(purse("cents", "+" + Price.class.getName() + "#2")).isEqualTo(new Purse(new Price(250, "EUR")));
     }
 }

@@ -205,18 +205,8 @@ public final class CborTree {
         private final JsonParser in;
         private @Nullable Map<String, JsonNode> fields;
 
-        private final boolean keepsOriginal;
-        private @Nullable JsonNode original;
-
-        LazyFields(JsonParser in, boolean keepsOriginal) {
+        LazyFields(JsonParser in) {
             this.in = in;
-            this.keepsOriginal = keepsOriginal;
-        }
-
-        /** A copy of the object as it was read, if one is kept. */
-        @Nullable
-        JsonNode original() {
-            return original;
         }
 
         ObjectNode asNode() {
@@ -232,7 +222,6 @@ public final class CborTree {
             try {
                 if (fields == null) {
                     fields = fields(in);
-                    original = keepsOriginal ? new TaggedObject(CborTags.NONE, fields).deepCopy() : null;
                 }
                 return fields;
             } catch (IOException e) {

@@ -5,7 +5,9 @@ import io.murmuration.actor.cbor.Aliases;
 import io.murmuration.actor.cbor.Migrations;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.machine.internal.ApplicationErrors;
+import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.jspecify.annotations.Nullable;
@@ -21,13 +23,18 @@ public record Migration(String type, JacksonMigration code, int current, int sup
 
     /** A migration and the version that it has to convert. */
     public record Step(Migration migration, int from) {
-        /** A manifest omits version 1, and so does not show whether the data has the class at all. */
-        boolean isAssumed() {
-            return from == 1;
+        /** The steps from each further version on the way to the current one, including that. */
+        List<Step> later() {
+            return IntStream.rangeClosed(Math.min(from, migration.current), Math.max(from, migration.current))
+                    .filter(version -> version != from)
+                    .mapToObj(version -> new Step(migration, version))
+                    .toList();
         }
 
         JsonNode transform(JsonNode stored) {
-            return migration.call(from, () -> migration.code.transform(from, stored));
+            return from == migration.current
+                    ? stored
+                    : migration.call(from, () -> migration.code.transform(from, stored));
         }
     }
 

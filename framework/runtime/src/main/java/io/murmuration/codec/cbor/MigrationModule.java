@@ -134,18 +134,20 @@ public final class MigrationModule extends Module {
                 return standard.deserializeKey(stored, context);
             }
             Object key = migrated(step, stored, context);
-            if (!MigratedTree.isBuilt(map)) {
-                outer.noteStored(type.getRawClass());
-            } else if (step.isAssumed() && isOtherKey(stored, key, context)) {
-                outer.noteAmbiguous(type.getRawClass(), step);
+            if (MigratedTree.isBuilt(map)) {
+                for (Migration.Step other : step.later()) {
+                    if (isOtherKey(other, stored, key, context)) {
+                        throw outer.ambiguity(type.getRawClass(), step, other);
+                    }
+                }
             }
             return key;
         }
 
-        private boolean isOtherKey(String text, Object key, DeserializationContext context) {
+        private boolean isOtherKey(Migration.Step step, String text, Object key, DeserializationContext context) {
             try {
-                return !key.equals(standard.deserializeKey(text, context));
-            } catch (IOException notCurrent) {
+                return !key.equals(migrated(step, text, context));
+            } catch (IOException | CodecException otherVersion) {
                 return false;
             }
         }
@@ -190,26 +192,19 @@ public final class MigrationModule extends Module {
             if (!CborTree.isAtObject(in)) {
                 return migrate(step, CborTree.read(in), context);
             }
-            CborTree.LazyFields fields = new CborTree.LazyFields(in, needsOriginal(context));
+            CborTree.LazyFields fields = new CborTree.LazyFields(in);
             JsonNode stored = fields.asNode();
             JsonNode migrated = step.transform(stored);
             if (migrated == stored && !fields.isRead()) {
                 return super.deserialize(in, context);
             }
             fields.read();
-            return read(step, migrated, fields.original(), context);
-        }
-
-        private boolean needsOriginal(DeserializationContext context) {
-            return context.getAttribute(Steps.class) instanceof Steps steps
-                    && steps.byClass().size() > 1
-                    && steps.byClass().values().stream().anyMatch(Migration.Step::isAssumed);
+            return read(step, migrated, context);
         }
 
         private Object migrate(Migration.Step step, JsonNode stored, DeserializationContext context)
                 throws IOException {
-            JsonNode original = needsOriginal(context) ? stored.deepCopy() : null;
-            return read(step, step.transform(stored), original, context);
+            return read(step, step.transform(stored), context);
         }
 
         /** Reads a value inside the result of another migration, which may have built it. */
@@ -224,50 +219,48 @@ public final class MigrationModule extends Module {
             }
             JsonNode tree = MigratedTree.withOrigins(
                     CborTree.read(in), source, each -> stepOf(context.constructType(each), context) != null);
-            if (!MigratedTree.isBuilt(source) || outer.replacesStored(position, tree)) {
-                outer.noteStored(type.getRawClass());
-                return migrate(step, tree, context);
-            }
-            Object current = step.isAssumed() ? asCurrent(step, tree, context) : null;
-            if (current == null) {
-                return migrate(step, tree, context);
-            }
-            try {
-                JsonNode migrated = step.transform(tree.deepCopy());
-                Object value = read(step, migrated, null, context);
-                if (!migrated.equals(tree) && !value.equals(current) && !fillsField(tree, migrated, current)) {
-                    outer.noteAmbiguous(type.getRawClass(), step);
-                }
-                return value;
-            } catch (CodecException failure) {
-                if (outer.hasStored(type.getRawClass())) {
-                    throw failure;
-                }
-                throw outer.ambiguity(type.getRawClass(), step);
-            }
+            return MigratedTree.isBuilt(source) ? readBuilt(outer, step, tree, context) : migrate(step, tree, context);
         }
 
-        /** The value of a tree without this class's migration, or null if it is not in the current form. */
-        private @Nullable Object asCurrent(Migration.Step step, JsonNode tree, DeserializationContext context)
+        /** A tree after a migration, and its value. */
+        private record Reading(JsonNode tree, Object value) {}
+
+        /** Reads a built value in the stored version of its class, unless a later version reads it as another one. */
+        private Object readBuilt(MigratedTree outer, Migration.Step step, JsonNode tree, DeserializationContext context)
+                throws IOException {
+            Reading stored = tryToRead(step, tree, context);
+            for (Migration.Step later : step.later()) {
+                Reading other = tryToRead(later, tree, context);
+                if (other != null && (stored == null || contradicts(other, stored))) {
+                    throw outer.ambiguity(type.getRawClass(), step, later);
+                }
+            }
+            return stored != null ? stored.value() : migrate(step, tree, context);
+        }
+
+        /** Returns null if the tree is not in the version that the step converts. */
+        private @Nullable Reading tryToRead(Migration.Step step, JsonNode tree, DeserializationContext context)
                 throws IOException {
             try {
-                return read(step, tree, null, context);
-            } catch (CodecException notCurrent) {
+                JsonNode migrated = step.transform(tree.deepCopy());
+                return new Reading(migrated, read(step, migrated, context));
+            } catch (CodecException otherVersion) {
                 return null;
             }
         }
 
-        /** Whether the migration adds a field that the current form always has, so the tree is not in that form. */
-        private boolean fillsField(JsonNode tree, JsonNode migrated, Object current) throws IOException {
-            JsonNode written = module.tagged.readTree(form().write(current, WriteMode.TAGGED));
-            return migrated.properties().stream()
-                    .anyMatch(field -> !tree.has(field.getKey()) && written.has(field.getKey()));
+        /** A reading does not count if it lacks a field that the current form always has, and that the other fills. */
+        private boolean contradicts(Reading other, Reading stored) throws IOException {
+            if (other.tree().equals(stored.tree()) || other.value().equals(stored.value())) {
+                return false;
+            }
+            JsonNode written = module.tagged.readTree(form().write(other.value(), WriteMode.TAGGED));
+            return stored.tree().properties().stream()
+                    .noneMatch(field -> !other.tree().has(field.getKey()) && written.has(field.getKey()));
         }
 
         /** Decodes a migrated tree as strictly as stored bytes. */
-        private Object read(
-                Migration.Step step, JsonNode migrated, @Nullable JsonNode original, DeserializationContext context)
-                throws IOException {
+        private Object read(Migration.Step step, JsonNode migrated, DeserializationContext context) throws IOException {
             MigratedTree enclosing = (MigratedTree) context.getAttribute(MigratedTree.class);
             Object outer = context.getAttribute(ConversionTracker.class);
             ConversionTracker conversions = new ConversionTracker();
@@ -278,11 +271,9 @@ public final class MigrationModule extends Module {
                 byte[] bytes = out.toByteArray();
                 CborMapping.Source source = () -> module.tagged.createParser(bytes);
                 try (JsonParser in = source.open()) {
-                    MigratedTree tree = new MigratedTree(step, in, migrated, original, enclosing);
-                    context.setAttribute(MigratedTree.class, tree);
+                    context.setAttribute(MigratedTree.class, new MigratedTree(step, in, migrated));
                     in.nextToken();
                     Object value = super.deserialize(in, context);
-                    tree.requireUnambiguous();
                     if (!conversions.isEmpty()) {
                         form().requireUnchanged(value, conversions, source);
                     }
