@@ -26,7 +26,6 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.PartNames;
 import io.murmuration.core.model.Verification;
 import io.murmuration.core.model.hash.Digest;
 import io.murmuration.machine.Command;
@@ -565,7 +564,7 @@ public class GroupCodec implements Codec {
         Set<String> needed = encoded.serializer() == CborSerializer.IDENTIFIER
                 ? Manifests.needed(typeOf(encoded.manifest()))
                 : new HashSet<>();
-        typeParts.collect(state, needed);
+        typeParts.collect(state, any -> false, needed);
         return needed;
     }
 
@@ -595,11 +594,7 @@ public class GroupCodec implements Codec {
         }
         Set<String> needed = Manifests.needed(typeOf(command.manifest()));
         Object value = decode(command);
-        typeParts.collect(value, needed);
-        if (manifests.writing(typeOf(command.manifest())) == null) {
-            // Another version has written it, so its bytes have other parts than those that a migration returns.
-            needed.removeIf(PartNames::isWithinMigration);
-        }
+        typeParts.collect(value, formOf(command.manifest())::migrates, needed);
         if (needed.stream().anyMatch(FieldTypes::mayBeWidened) && !isWrittenAlike(value, command)) {
             needed.removeIf(FieldTypes::mayBeWidened);
         }

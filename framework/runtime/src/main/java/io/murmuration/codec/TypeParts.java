@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -306,18 +307,27 @@ final class TypeParts {
                                 annotation -> annotation.annotationType().isAnnotationPresent(JacksonAnnotation.class));
     }
 
-    /** Adds the parts that a value uses. An empty {@code Optional} component is not written, so it is not used. */
-    void collect(@Nullable Object value, Set<String> into) {
+    /**
+     * Adds the parts that a value uses. An empty {@code Optional} component is not written, so it is not used.
+     *
+     * @param converted the classes whose migrations have run. Their bytes had other parts, so within them only the
+     *     types are named, which is enough to notice that a release would drop their fields
+     */
+    void collect(@Nullable Object value, Predicate<Class<?>> converted, Set<String> into) {
         collectFingerprints(value, into);
-        if (value instanceof Optional<?> optional) {
-            collect(optional.orElse(null), into);
+        if (value != null && converted.test(SealedTypes.classOf(value))) {
+            Set<String> within = new HashSet<>();
+            collect(value, any -> false, within);
+            within.forEach(name -> into.add(PartNames.typeIfMigrated(name)));
+        } else if (value instanceof Optional<?> optional) {
+            collect(optional.orElse(null), converted, into);
         } else if (value instanceof Map<?, ?> map) {
-            collect(map.keySet(), into);
-            collect(map.values(), into);
+            collect(map.keySet(), converted, into);
+            collect(map.values(), converted, into);
         } else if (value instanceof Collection<?> elements) {
-            elements.forEach(element -> collect(element, into));
+            elements.forEach(element -> collect(element, converted, into));
         } else if (value instanceof Object[] array) {
-            collect(Arrays.asList(array), into);
+            collect(Arrays.asList(array), converted, into);
         } else if (value instanceof Enum
                 || value instanceof Record
                 || (value != null && dataClasses.contains(value.getClass()))) {
@@ -338,7 +348,7 @@ final class TypeParts {
                 }
                 if (!RoundTrip.isEmptyOptional(component)) {
                     into.add(part);
-                    collect(component, into);
+                    collect(component, converted, into);
                 }
             }
         }

@@ -16,7 +16,26 @@ final class RolloutMutants {
     private RolloutMutants() {}
 
     static List<Mutant> all() {
-        return Stream.concat(ofOldVoters().stream(), ofBadReleases().stream()).toList();
+        return Stream.of(ofOldVoters(), ofBadReleases(), ofMigrations())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Mutant> ofMigrations() {
+        String lacked = "io.murmuration.core.log.LackedPartsTest#";
+        return List.of(
+                Mutant.of("converted command counts as new", SOURCE, "old members' own commands are refused")
+                        .patch("codec/GroupCodec.java", "formOf(command.manifest())::migrates", "any -> false")
+                        .caughtByUnitTest(lacked + "aMemberWithoutAMigrationLacksNothingOfItsOwnCommand"),
+                Mutant.of("one conversion hides all parts", SOURCE, "a third release gets a field that it lacks")
+                        .patch(
+                                "codec/GroupCodec.java",
+                                "formOf(command.manifest())::migrates",
+                                "any -> formOf(command.manifest()).migrates()")
+                        .caughtByUnitTest(lacked + "whatNoMigrationConvertsIsComparedInTheCommandOfAThirdRelease"),
+                Mutant.of("converted value names no types", SOURCE, "a leader drops its fields unnoticed")
+                        .patch("codec/TypeParts.java", "into.add(PartNames.typeIfMigrated(name))", "{}")
+                        .caughtByUnitTest(lacked + "aConvertedValueStillNamesItsTypes"));
     }
 
     private static List<Mutant> ofBadReleases() {

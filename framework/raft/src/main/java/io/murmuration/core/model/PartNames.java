@@ -27,9 +27,10 @@ public final class PartNames {
         return "@" + migrated.hashCode() + "." + version;
     }
 
-    /** Whether a name is that of a part of a type that a migration may convert. */
-    public static boolean isWithinMigration(String name) {
-        return name.lastIndexOf('@', name.indexOf(Codec.PART_SEPARATOR)) >= 0;
+    /** Reduces a part of a type that a migration may convert to the name that lists that type. Keeps other names. */
+    public static String typeIfMigrated(String name) {
+        int separator = name.indexOf(Codec.PART_SEPARATOR);
+        return name.lastIndexOf('@', separator) < 0 ? name : name.substring(0, separator + 1);
     }
 
     /** Whether a name is that of a form, and not of a type, a field or a constant. */

@@ -163,6 +163,12 @@ public final class CborMapping {
         return reader.getAttributes().getAttribute(MigrationModule.Steps.class) != null;
     }
 
+    /** Whether a read runs the migration of this class. */
+    public boolean migrates(Class<?> contained) {
+        return reader.getAttributes().getAttribute(MigrationModule.Steps.class) instanceof MigrationModule.Steps steps
+                && steps.byClass().containsKey(contained.getName());
+    }
+
     /** A reader of another mapper, with this mapping's type and migrations. */
     public ObjectReader readerOf(ObjectMapper other) {
         return other.readerFor(type).with(reader.getAttributes());

@@ -8,6 +8,7 @@ import io.murmuration.Group;
 import io.murmuration.codec.GroupCodec;
 import io.murmuration.codec.Releases;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Peer;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -17,9 +18,12 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.junit.jupiter.api.AfterAll;
@@ -159,6 +163,66 @@ final class LackedPartsTest {
         assertThat(lacking(after, ofOld, before)).isEmpty();
         assertThat(lacking(after, after.partsOf(after.encode(new Converted.Order(2))), before))
                 .isNotEmpty();
+    }
+
+    static final class Oldest {
+        record Plan(int seats) {}
+
+        record Fee(long cents) {}
+
+        record Order(Plan plan, Fee fee) implements Command<Void> {}
+    }
+
+    static final class Noted {
+        record Plan(int seats, Optional<String> note) {}
+
+        record Fee(long cents) {}
+
+        record Order(Plan plan, Fee fee) implements Command<Void> {}
+    }
+
+    private static Codec migrating(Class<?> order, String... migrated) {
+        String release = order.getEnclosingClass().getSimpleName();
+        return Releases.codec(
+                RELEASES.system(
+                        LackedPartsTest.class,
+                        release.equals("Oldest") ? "" : "\"~Noted\" = \"~Oldest\"",
+                        Stream.of(migrated)
+                                .map(type -> "\"~" + release + "$" + type + "\" = \"~Second\"")
+                                .collect(Collectors.joining("\n"))),
+                0L,
+                order);
+    }
+
+    private static Encoded notedOrder() {
+        return migrating(Noted.Order.class, "Plan")
+                .encode(new Noted.Order(new Noted.Plan(1, Optional.of("note")), new Noted.Fee(2)));
+    }
+
+    @Test
+    void whatNoMigrationConvertsIsComparedInTheCommandOfAThirdRelease() {
+        Codec leader = migrating(Noted.Order.class, "Plan", "Fee");
+
+        assertThat(lacking(leader, leader.partsOf(notedOrder()), migrating(Oldest.Order.class, "Plan")))
+                .singleElement()
+                .asString()
+                .endsWith("#note");
+    }
+
+    /** A leader looks for the types whose fields it would drop among the parts of the values that it replaces. */
+    @Test
+    void aConvertedValueStillNamesItsTypes() {
+        Codec leader = migrating(Noted.Order.class, "Plan", "Order");
+        Set<String> own = leader.partsOf(leader.encode(leader.decode(notedOrder())));
+
+        assertThat(typesIn(leader.partsOf(notedOrder()))).isNotEmpty().isEqualTo(typesIn(own));
+    }
+
+    private static Set<String> typesIn(Set<String> parts) {
+        return parts.stream()
+                .filter(part -> part.contains("#"))
+                .map(part -> part.substring(0, part.indexOf('#')))
+                .collect(Collectors.toSet());
     }
 
     private static EntityBuilder<Long> accounts() {
