@@ -259,7 +259,7 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          */
         CLOCK_WAS_AHEAD,
         /**
-         * Timers with a wall-clock time wait for an operator, because the earliest is so late that the clock may be
+         * Some timers with a wall-clock time wait for an operator, because they are so late that the clock may be
          * wrong. Only the leader reports this.
          *
          * @since 0.6.0

@@ -466,7 +466,7 @@ public final class EntityBuilder<E> {
     /**
      * See {@link StateMachine.Builder#rejectingOnException}. With or without it, a command fails if its fold throws, or
      * its entity cannot be decoded, or encoded unchanged. With it, the test kits accept an exception, the idempotency
-     * key retains the failure, and timers and results of effects are dropped once 64 MiB are set aside.
+     * key retains the failure, and an effect whose result fails is retried once 64 MiB are set aside.
      *
      * @return this builder
      */

@@ -81,7 +81,7 @@ public final class HoldChange {
         List<HoldChange> all = IntStream.range(0, access.shards())
                 .mapToObj(shard -> new HoldChange(access, shard, holds, work, timeout, tick))
                 .toList();
-        all.forEach(each -> each.then(each.request(), logged -> {
+        all.forEach(each -> each.then(each.request(work), logged -> {
             each.loggedAt = access.nanos();
             each.read();
         }));
@@ -112,10 +112,10 @@ public final class HoldChange {
         return Duration.ofNanos(Math.max(CALL_NANOS_MIN, deadline - access.nanos()));
     }
 
-    private CompletionStage<Void> request() {
+    private CompletionStage<Void> request(Set<HeldWork> kinds) {
         polls = 0;
 
-        return access.changeHold(shard, holds, work, left());
+        return access.changeHold(shard, holds, kinds, left());
     }
 
     private void read() {
@@ -134,7 +134,9 @@ public final class HoldChange {
             running = report == null
                     ? running
                     : report.running().stream().map(id -> "the effect " + id).toList();
-            pause(++polls < POLLS_PER_TICK ? this::read : () -> then(request(), logged -> read()));
+            // A second release of timers would also release those that are implausibly late.
+            Set<HeldWork> again = holds ? work : Set.of();
+            pause(++polls < POLLS_PER_TICK ? this::read : () -> then(request(again), logged -> read()));
             return;
         }
         // A leader that was replaced before the hold may deliver until it steps down.

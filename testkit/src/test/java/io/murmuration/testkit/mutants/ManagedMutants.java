@@ -25,10 +25,14 @@ final class ManagedMutants {
                         .caughtBy("TIMER_ONCE")
                         .from(6),
                 Mutant.of("any clock is plausible", "timers", "a wrong clock fires a year's timers")
-                        .patch("core/apply/leader/ClockSchedule.java", "isTooLate(tables, clock) ? 0", "false ? 0")
+                        .patch(TABLES, "hold.releasesLateTimers() ? 0", "clockMillis > 0 ? 0")
                         .withJobs("CLOCK_JUMP")
                         .from(17)
                         .caughtBy("TIMER_ONCE"),
+                Mutant.of("a late timer hides the others", "timers", "no deadline of a shard fires")
+                        .patch("core/apply/rows/TimerList.java", "head.dueMillis() >= millis) {", "millis >= 0) {")
+                        .caughtByUnitTest(
+                                "io.murmuration.core.apply.rows.ManagedRowsTest#timersOnTheClockAreFoundFromAnyTime"),
                 Mutant.of("a fired timer stays", "timers", "a timer fires twice")
                         .patch("core/apply/EntryApplier.java", "state.managed().timers.cancel(next.timer().key());", "")
                         .withJobs("CRASH")

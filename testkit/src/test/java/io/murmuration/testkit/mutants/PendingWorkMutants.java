@@ -101,7 +101,10 @@ final class PendingWorkMutants {
         String kept = "io.murmuration.testkit.replay.KeptWorkTest#";
         return List.of(
                 Mutant.of("failed work is dropped at level 7", "effects", "a charge is never credited")
-                        .patch("core/apply/leader/Admission.java", "&& !shares.setsAside(next, growth)", "")
+                        .patch(
+                                "core/apply/leader/FailureCause.java",
+                                "if (rules.keepsWork()) {",
+                                "if (this != FOLD_THREW) {")
                         .withJobs("UPGRADE")
                         .caughtBy("TIMER_ONCE")
                         .from(11),
@@ -112,7 +115,13 @@ final class PendingWorkMutants {
                         .from(13),
                 Mutant.of("failed work is unbounded", "effects", "a throwing fold fills the heap")
                         .patch("core/apply/rows/TimerList.java", "bytes = sum[0];", "bytes = 0;")
-                        .caughtByUnitTest(kept + "pastTheBoundRowsAreDroppedAndReported"),
+                        .caughtByUnitTest(kept + "pastTheBoundTimersStayAndResultsAreDeliveredAgain"),
+                Mutant.of("failed work is dropped without room", "timers", "a bad release loses timers")
+                        .patch(
+                                "core/apply/leader/Admission.java",
+                                "log.\"), outcome)",
+                                "log.\"), RefusalOutcome.DROPPED)")
+                        .caughtByUnitTest(kept + "pastTheBoundTimersStayAndResultsAreDeliveredAgain"),
                 Mutant.of("failed work awaits memory for ever", "timers", "a timer never fires after an election")
                         .patch("core/apply/leader/CauseProbes.java", ".forEach(this::add)", "")
                         .caughtByUnitTest(kept + "timersThatAwaitMemoryWriteLittleAndResumeUnderTheNextLeader"));

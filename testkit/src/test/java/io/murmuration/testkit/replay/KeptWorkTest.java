@@ -3,18 +3,14 @@ package io.murmuration.testkit.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.actor.MachineMessage;
-import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
-import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.testkit.replay.Application.Trait;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -70,12 +66,12 @@ final class KeptWorkTest {
     }
 
     @Test
-    void pastTheBoundRowsAreDroppedAndReported() {
+    void pastTheBoundTimersStayAndResultsAreDeliveredAgain() {
         exceedTheBound(Trait.ENTITIES);
     }
 
     @Test
-    void pastTheBoundAPlainStateDropsWorkToo() {
+    void pastTheBoundAPlainStateLosesNoWorkEither() {
         exceedTheBound(Trait.MUTABLE);
     }
 
@@ -89,59 +85,58 @@ final class KeptWorkTest {
     }
 
     @Test
-    void aLeaderGivesWayToAMajorityWithOtherCodeBeforeItDropsWork() {
+    void pastTheBoundWorkWithAnInvalidKeyIsKept() {
         LeaderScript leader = leader(Trait.ENTITIES);
         leader.fillHeap(0);
-        leader.voters =
-                new VoterTypes(List.of(), List.of(), false, true, true, List.of(), true, Map.of(), List.of("n2"));
-        List<String> successors = new ArrayList<>();
-        leader.beforeDryRun = next -> {
-            if (leader.replica.dryRun != null && leader.replica.dryRun.successors() != null) {
-                successors.addAll(leader.replica.dryRun.successors());
-                leader.application.removed = "throw";
-            }
-        };
+        IntStream.range(0, 20).forEach(each -> leader.run("b", "timer t" + each + " 0 > send , add 1"));
+        leader.run("b", "emit q > send , add 1");
 
-        IntStream.range(0, 20).forEach(each -> leader.run("b", "timer t" + each + " 0 > add 1, throw"));
-
-        assertThat(successors).containsExactly("n2");
-        assertThat(leader.valueOf("b") + leader.replica.pending().timers().size())
-                .isEqualTo(20);
+        assertThat(leader.replica.pending().timers()).hasSize(20);
+        assertThat(leader.replica.pending().effects()).hasSize(1);
     }
 
     private static void exceedTheBound(Trait state) {
         LeaderScript leader = leader(state);
         leader.fillHeap(0); // leaves this group a thousandth of the limit
-        long bound = leader.replica.memory.pool(MemoryUse.DATA).share() / 8;
-        IntStream.range(0, 20).forEach(each -> leader.run("b", "emit q > throw", "timer t" + each + " 0 > throw"));
+        IntStream.range(0, 20).forEach(each -> leader.run("b", "timer t" + each + " 0 > add 1, throw"));
         List<ManagedState.Timer> kept = leader.replica.pending().timers();
-        assertThat(kept).hasSizeBetween(2, (int) (bound / 512));
-        assertThat(leader.warnings())
-                .filteredOn(line -> line.contains("drops timers and results"))
-                .hasSize(1);
+        assertThat(kept).hasSize(20);
+        assertThat(((ManagedState.SetAside) kept.getFirst().hold()).why()).contains("threw");
+        assertThat(((ManagedState.SetAside) kept.getLast().hold()).why())
+                .as("a reason that takes no room")
+                .hasSizeLessThan(32);
 
         leader.elect();
-        leader.run("b", "emit q > throw");
-        assertThat(leader.replica.pending().timers()).as("under a new leader").hasSameSizeAs(kept);
+        leader.pass(1_000);
+        leader.run("b", "emit q > add 100, throw");
+        assertThat(leader.replica.pending().timers()).as("under a new leader").hasSize(20);
+        assertThat(leader.replica.pending().effects()).hasSize(1);
+        assertThat(leader.warnings()).anyMatch(line -> line.contains("Too much work is set aside"));
 
-        leader.intervene(SystemCommand.Kind.DISCARD_TIMER, leader.firstTimer());
-        leader.run("b", "emit q > throw");
-        assertThat(leader.replica.pending().timers()).as("with room for one").hasSameSizeAs(kept);
+        leader.application.removed = "throw";
+        leader.intervene(SystemCommand.Kind.RETRY_TIMERS, "");
+        leader.endBackoffs();
+        assertThat(leader.replica.pending().timers()).isEmpty();
+        assertThat(leader.replica.pending().effects()).isEmpty();
+        if (state == Trait.ENTITIES) {
+            assertThat(leader.valueOf("b")).isEqualTo(120);
+        }
     }
 
     @ParameterizedTest
     @CsvSource({"ENTITIES, RETRY_TIMER", "ENTITIES, RETRY_TIMERS", "MUTABLE, RETRY_TIMER", "MUTABLE, RETRY_TIMERS"})
-    void pastTheBoundARetriedTimerIsKeptAndANewOneIsDropped(Trait state, SystemCommand.Kind retry) {
+    void pastTheBoundRetriedAndNewTimersAreKept(Trait state, SystemCommand.Kind retry) {
         LeaderScript leader = leader(state);
         IntStream.range(0, 20).forEach(each -> leader.run("b", "timer t" + each + " 0 > throw"));
-        List<ManagedState.Timer> kept = leader.replica.pending().timers();
         leader.run("b", "timer new 10 > throw", "timer newer 10 > throw");
         leader.fillHeap(0);
 
         leader.intervene(retry, retry == SystemCommand.Kind.RETRY_TIMER ? leader.firstTimer() : "");
         leader.pass(10);
 
-        assertThat(leader.replica.pending().timers()).hasSize(20).isEqualTo(kept);
+        assertThat(leader.replica.pending().timers())
+                .hasSize(22)
+                .allMatch(timer -> timer.hold() instanceof ManagedState.SetAside);
     }
 
     @ParameterizedTest

@@ -57,7 +57,7 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
             if (blocked.dropped() > 0) {
                 sentence += String.format(
                         Locale.ROOT,
-                        " This replica has also seen %,d dropped, which happens while too many are set aside.",
+                        " This replica has also seen %,d dropped by a leader of an earlier release.",
                         blocked.dropped());
             }
             findings.add(new Finding(Kind.TIMERS_SET_ASIDE, null, sentence));
@@ -350,7 +350,8 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
     }
 
     private String tooLate() {
-        return "No timer with a wall-clock time fires, because the earliest is late by " + days(view.overdueMillis())
+        return "Timers whose wall-clock time is over seven days past do not fire. The earliest is late by "
+                + days(view.overdueMillis())
                 + ". The clock of the leader, " + leader + ", shows "
                 + Instant.ofEpochMilli(view.clocks().tooLateAtMillis()).truncatedTo(ChronoUnit.SECONDS)
                 + ". If that is wrong, correct it, and the remaining ones fire at their times."

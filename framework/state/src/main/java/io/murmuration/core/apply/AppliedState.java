@@ -327,7 +327,6 @@ public final class AppliedState<S> {
         history.restart(applied.index());
         rows.restored();
         managed = new ManagedTables(image.managed(), rows);
-        managed.retriedUntilMillis = time.elapsedMillis();
         history.version(managed.version);
         Sessions.Bounds bounds = blueprint.settings().sessions();
         sessions = new Sessions(bounds, image.sessions(), image.time().elapsedMillis());

@@ -65,7 +65,7 @@ public final class EntryCounts {
         return exceptions;
     }
 
-    /** The timers and results among them that are lost, because too many were set aside. */
+    /** The timers and results among them that a leader of release 0.5.0 has dropped. */
     public long dropped() {
         return dropped;
     }

@@ -48,12 +48,6 @@ public final class ManagedTables {
     public final ListedOutcomes outcomes;
 
     /**
-     * No timer that is due after this elapsed time has been retried. It is not replicated, so after a snapshot is
-     * loaded, it is that snapshot's time. Only the leader's admission may use it.
-     */
-    public long retriedUntilMillis = Long.MIN_VALUE;
-
-    /**
      * What each partition has set aside in the reserve under this node's leadership, if any has. It is not replicated,
      * and the copies for dry runs share it.
      */
@@ -137,10 +131,15 @@ public final class ManagedTables {
         }
     }
 
-    /** Whether the earliest timer with a wall-clock time is so late that the clock may be wrong. */
+    /** Whether a timer with a wall-clock time is so late that the clock may be wrong. */
     public boolean hasImplausibleTimer(long clockMillis) {
         ManagedState.Timer first = timers.firstOnClock();
         return first != null && clockMillis - first.dueMillis() > LogTime.LATE_MILLIS_MAX;
+    }
+
+    /** The earliest wall-clock time whose timers may fire. Earlier ones wait for an operator or a corrected clock. */
+    public long firesFromMillis(long clockMillis) {
+        return hold.releasesLateTimers() ? 0 : Math.max(0, clockMillis - LogTime.LATE_MILLIS_MAX);
     }
 
     /** A release lasts only until the late timers are gone, so it excuses no later jump of the clock. */
@@ -152,16 +151,16 @@ public final class ManagedTables {
 
     /**
      * Gives each timer with a wall-clock time its delay from now. Below feature level 8, it has only that delay. So has
-     * one that is due, unless the clock is in doubt.
+     * one that is due, unless it is implausibly late while the clock is in doubt.
      */
     List<Action> timed(List<Action> actions, LogTime now, LevelRules rules) {
         List<Action> timed = null;
         for (int at = 0; at < actions.size(); at++) {
             if (actions.get(at) instanceof Action.Schedule timer && timer.at() != null) {
                 long delay = timer.at().toEpochMilli() - now.clockMillis();
-                Instant kept = rules.timesByClock() && (delay > 0 || hasImplausibleTimer(now.clockMillis()))
-                        ? timer.at()
-                        : null;
+                boolean waits =
+                        delay > 0 || (-delay > LogTime.LATE_MILLIS_MAX && hasImplausibleTimer(now.clockMillis()));
+                Instant kept = rules.timesByClock() && waits ? timer.at() : null;
                 timed = timed == null ? new ArrayList<>(actions) : timed;
                 timed.set(at, new Action.Schedule(timer.key(), Duration.ofMillis(delay), timer.command(), kept));
             }

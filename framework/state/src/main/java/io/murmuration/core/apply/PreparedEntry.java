@@ -69,7 +69,7 @@ public record PreparedEntry(
             Encoded result = admitted && effect != null ? completed.result() : null;
             return new PreparedEntry(entry, now, payload, result, null, null, null, null, effect);
         }
-        ManagedState.Timer timer = timerOf(payload, now, managed.timers);
+        ManagedState.Timer timer = timerOf(payload, now, managed);
         Encoded command = admitted && timer != null ? timer.command() : null;
         return new PreparedEntry(entry, now, payload, command, null, null, null, timer, null);
     }
@@ -83,12 +83,13 @@ public record PreparedEntry(
         return keys.firstOf(keyed.spellings());
     }
 
-    private static ManagedState.@Nullable Timer timerOf(Payload payload, LogTime now, Timers timers) {
+    private static ManagedState.@Nullable Timer timerOf(Payload payload, LogTime now, ManagedTables managed) {
+        Timers timers = managed.timers;
         ManagedState.Timer timer;
         if (!(payload instanceof Payload.Resume resume)) {
             timer = payload instanceof Payload.Tick ? timers.first() : null;
         } else if (resume.isOnClock()) {
-            timer = timers.firstOnClock();
+            timer = timers.firstOnClock(managed.firesFromMillis(now.clockMillis()));
         } else {
             return timers.firstIn(resume.queue());
         }

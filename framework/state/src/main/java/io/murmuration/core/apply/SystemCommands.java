@@ -35,9 +35,11 @@ final class SystemCommands {
         };
     }
 
+    /** An operator who ends a hold has not vouched for the clock, so late timers need a release of their own. */
     private static Reply release(String words, ManagedTables tables, PreparedEntry next) {
+        boolean held = tables.hold.kinds().contains(HeldWork.TIMERS);
         Reply reply = tables.hold.change(false, words, next.index());
-        if (reply instanceof Reply.Replied && HeldWork.parse(words).contains(HeldWork.TIMERS)) {
+        if (!held && reply instanceof Reply.Replied && HeldWork.parse(words).contains(HeldWork.TIMERS)) {
             tables.hold.releaseLateTimers(tables.hasImplausibleTimer(next.time().clockMillis()));
         }
         return reply;
@@ -81,7 +83,6 @@ final class SystemCommands {
         } else if (timer.hold() instanceof ManagedState.SetAside) {
             timers.hold(timer, null);
             tables.outcomes.resumed(now.elapsedMillis());
-            tables.retriedUntilMillis = Math.max(tables.retriedUntilMillis, timer.dueMillis());
         } else if (timer.hold() instanceof ManagedState.Parked parked
                 && ManagedState.Parked.causeOf(parked.queue()) != null) {
             return new Reply.Declined("The timer is parked. It fires when what it waits for is available.");
@@ -100,7 +101,6 @@ final class SystemCommands {
         }
         tables.timers.retryAll();
         tables.outcomes.resumed(now.elapsedMillis());
-        tables.retriedUntilMillis = now.elapsedMillis();
         return Reply.Replied.VOID;
     }
 

@@ -58,8 +58,34 @@ final class ClockTimersTest {
     }
 
     @Test
-    void aClockThatIsAYearAheadFiresNothingAndTimersRecoverWithIt() {
-        leader.submit(group.proposed("set", at(DAY, "tomorrow"), at(364 * DAY, "next year")));
+    void aLateTimerHoldsUpNoOther() {
+        leader.submit(group.proposed("set", at(DAY, "late"), at(29 * DAY, "recent"), at(30 * DAY + HOUR, "next")));
+        restartAt(30 * DAY);
+
+        leader.submit(group.proposed("book", at(30 * DAY + 60_000, "soon"), at(30 * DAY - 1, "past")));
+        leader.after(59_999);
+        assertThat(group.machine.state()).containsExactly("set", "recent", "book", "past");
+        leader.after(HOUR);
+
+        assertThat(group.machine.state()).containsExactly("set", "recent", "book", "past", "soon", "next");
+        assertThat(leader.view().clocks().tooLateAtMillis()).isEqualTo(group.millis);
+    }
+
+    @Test
+    void theEndOfAHoldDoesNotReleaseLateTimers() {
+        leader.submit(group.proposed("set", at(DAY, "a")));
+        leader.intervene(SystemCommand.Kind.HOLD, "timers");
+        restartAt(365 * DAY);
+
+        leader.intervene(SystemCommand.Kind.RELEASE, "timers");
+        assertThat(group.machine.state()).containsExactly("set");
+        leader.intervene(SystemCommand.Kind.RELEASE, "timers");
+        assertThat(group.machine.state()).containsExactly("set", "a");
+    }
+
+    @Test
+    void aClockThatIsAYearAheadFiresNoLateTimerAndTheyRecoverWithIt() {
+        leader.submit(group.proposed("set", at(DAY, "tomorrow"), at(357 * DAY, "next year")));
 
         restartAt(365 * DAY);
         leader.after(60_000);
@@ -108,6 +134,7 @@ final class ClockTimersTest {
         leader.after(5);
 
         assertThat(group.machine.state()).containsExactly("set", "past", "soon");
+        assertThat(leader.view().clocks()).isEqualTo(ManagedView.Clocks.FINE);
     }
 
     @Test

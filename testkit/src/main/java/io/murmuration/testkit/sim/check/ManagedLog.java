@@ -67,8 +67,7 @@ import org.jspecify.annotations.Nullable;
 final class ManagedLog {
     private static final long POSTPONE_MILLIS = 5_000;
     private static final long PROBE_MILLIS = 1_000;
-    private static final long DAY_MILLIS = 24 * 3_600_000L;
-    private static final long LATE_MILLIS_MAX = 7 * DAY_MILLIS;
+    private static final long LATE_MILLIS_MAX = 7 * 24 * 3_600_000L;
     private static final int ERASED_TIMERS_MAX = 256;
 
     final ManagedModel model;
@@ -95,10 +94,6 @@ final class ManagedLog {
     /** By queue, from when the leader may again try a timer whose cause has not ended. */
     private final Map<String, Long> nextProbes = new HashMap<>();
 
-    /** The timers whose wall-clock time was more than a day ahead, which no run reaches unless a clock jumps. */
-    private final Set<Timer> distant = new HashSet<>();
-
-    private boolean released;
     private boolean doubtsClock;
     private Object state;
     private LogTime time;
@@ -252,7 +247,7 @@ final class ManagedLog {
             aborted = decision.reply();
             tally.count(aborted.cause() == Cause.FOLD_THREW ? Counted.EXCEPTION : Counted.BACKLOG_FULL);
             require(
-                    payload instanceof Payload.Proposed || aborted.cause() != Cause.FOLD_THREW || mayDrop(),
+                    payload instanceof Payload.Proposed || aborted.cause() != Cause.FOLD_THREW || !keepsWork(),
                     Invariant.TIMER_ONCE,
                     () -> entry.id() + " drops work that has no caller.");
         }
@@ -338,8 +333,8 @@ final class ManagedLog {
 
     private void intervene(Entry entry, SystemCommand intervention) {
         if (intervention.kind() == SystemCommand.Kind.RELEASE
-                && HeldWork.parse(intervention.target()).contains(HeldWork.TIMERS)) {
-            released = true;
+                && HeldWork.parse(intervention.target()).contains(HeldWork.TIMERS)
+                && !HeldWork.ofBits(model.held).contains(HeldWork.TIMERS)) {
             model.held |= StoredHold.RELEASES_LATE_TIMERS;
         }
         ManagedModel.Effect discarded = InterventionModel.apply(intervention, model);
@@ -410,7 +405,7 @@ final class ManagedLog {
                 Invariant.IDLE_LOG,
                 () -> entry.id() + " is a tick in a term without timers or effects.");
         if (payload instanceof Payload.Resume resume && resume.isOnClock()) {
-            return dueOnClock(entry);
+            return dueOnClock();
         }
         Timer timer = model.nextTimer(payload instanceof Payload.Resume resume ? resume.queue() : null);
         if (timer == null && payload instanceof Payload.Resume) {
@@ -419,19 +414,10 @@ final class ManagedLog {
         return timer != null && timer.dueMillis() <= time.elapsedMillis() ? timer : null;
     }
 
-    /**
-     * A leader may have asked for the entry just before its clock jumped, but not for a timer that was far from due.
-     */
-    private @Nullable Timer dueOnClock(Entry entry) {
-        Timer timer = model.nextTimer(ManagedModel.CLOCK);
-        if (timer == null || timer.dueMillis() > time.clockMillis()) {
-            return null;
-        }
-        require(
-                time.clockMillis() - timer.dueMillis() <= LATE_MILLIS_MAX || released || !distant.contains(timer),
-                Invariant.TIMER_ONCE,
-                () -> entry.id() + " fires " + timer + " implausibly late, at " + time.clockMillis() + " ms.");
-        return timer;
+    private @Nullable Timer dueOnClock() {
+        boolean released = (model.held & StoredHold.RELEASES_LATE_TIMERS) != 0;
+        Timer timer = model.nextOnClock(released ? 0 : time.clockMillis() - LATE_MILLIS_MAX);
+        return timer == null || timer.dueMillis() > time.clockMillis() ? null : timer;
     }
 
     private void park(Timer timer, @Nullable String waitsFor) {
@@ -534,11 +520,6 @@ final class ManagedLog {
 
     private boolean keepsWork() {
         return featureLevel >= FeatureLevel.LOGGED_RESULTS;
-    }
-
-    /** Only a small heap lets a run reach the bound of what is set aside. */
-    private boolean mayDrop() {
-        return !keepsWork() || (scarceMemory && model.nextTimer(ManagedModel.OPERATOR) != null);
     }
 
     private void fire(Entry entry, Payload payload, Reply.@Nullable Aborted aborted, @Nullable Fold fold) {
@@ -667,13 +648,11 @@ final class ManagedLog {
         long millis = at != null
                 ? Math.max(0, at.toEpochMilli() - time.clockMillis())
                 : timer.delay().toMillis() + (timer.delay().toNanosPart() % 1_000_000 == 0 ? 0 : 1);
-        Timer pending = at == null || (millis == 0 && !doubtsClock) || featureLevel < FeatureLevel.BOUNDED_REPLIES
+        boolean waits = at != null && doubtsClock && time.clockMillis() - at.toEpochMilli() > LATE_MILLIS_MAX;
+        Timer pending = at == null || (millis == 0 && !waits) || featureLevel < FeatureLevel.BOUNDED_REPLIES
                 ? new Timer(timer.key(), time.elapsedMillis() + millis, timer.command())
                 : new Timer(timer.key(), at.toEpochMilli(), timer.command(), ManagedModel.CLOCK);
         model.schedule(pending);
-        if (at != null && millis > DAY_MILLIS) {
-            distant.add(pending);
-        }
     }
 
     private void perform(Fold fold) {

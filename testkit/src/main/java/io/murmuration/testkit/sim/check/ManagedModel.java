@@ -146,6 +146,12 @@ final class ManagedModel {
         return earliest(timer -> Objects.equals(timer.waitsFor(), waitsFor));
     }
 
+    /** The first timer with a wall-clock time that is not before this one. */
+    @Nullable
+    Timer nextOnClock(long fromMillis) {
+        return earliest(timer -> CLOCK.equals(timer.waitsFor()) && timer.dueMillis() >= fromMillis);
+    }
+
     /** Whether an earlier timer is parked for the effect key with this name. */
     boolean isBehind(Timer timer, String queue) {
         return !timer.equals(earliest(each -> each.equals(timer) || queue.equals(each.waitsFor())));

@@ -315,7 +315,7 @@ final class PartitionedEffectsTest {
     }
 
     @Test
-    void theRoomForTimersThatAreSetAsideIsNotOnePartitions() {
+    void theRoomForWorkThatIsSetAsideIsNotOnePartitions() {
         leader = new LoneLeader(scoped().rejectingOnException().build(), FeatureLevel.LATEST, false);
         leader.tasks.limitData(new HeapQuota() {
             @Override
@@ -329,11 +329,20 @@ final class PartitionedEffectsTest {
             leader.pass(20);
         }
         var before = leader.view().blocked();
-        assertThat(before.dropped()).isPositive();
+        assertThat(before.setAside()).isEqualTo(150);
 
         leader.ask(null, new FailLater("quiet", ""));
         leader.pass(20);
         assertThat(leader.view().blocked().setAside()).isEqualTo(before.setAside() + 1);
+
+        leader.results = mail -> new Charge(((Mail) mail).tenant());
+        sends("loud", "1", "charge");
+        sends("still", "2", "charge");
+        leader.pass(20);
+        assertThat(leader.view().blocked().setAside())
+                .as("with the result of another")
+                .isEqualTo(before.setAside() + 2);
+        assertThat(leader.view().effects()).as("the effect of loud").isOne();
     }
 
     @Test

@@ -233,16 +233,12 @@ final class Admission {
                     .awaiting(noRoom.awaited());
         }
         if (thrown != null && HandledRejections.isCauseOf(thrown)) {
-            String full =
-                    Origin.of(next, sent, blueprint.codec()) != Origin.EFFECT_RESULT || shares.maySetAside(next, growth)
-                            ? ""
-                            : "Too much work is set aside to add this, so retry or discard that. ";
             return new Refusal(
                     FailureCause.REJECTION_HANDLED,
-                    full + Printable.of(String.valueOf(thrown.getMessage()), REASON_CHARS_MAX),
+                    Printable.of(String.valueOf(thrown.getMessage()), REASON_CHARS_MAX),
                     failure);
         }
-        // No program throws these routinely, so they neither use up an idempotency key nor drop a timer.
+        // No program throws these routinely, so they use up no idempotency key.
         boolean unexpected =
                 thrown instanceof OutOfMemoryError || (thrown instanceof LinkageError && state.logsResults());
         boolean handled =
@@ -287,26 +283,24 @@ final class Admission {
         return refusal.cause().isOfSize() && Origin.of(next, sent, blueprint.codec()) == Origin.REQUEST;
     }
 
-    RefusalOutcome outcomeOf(PreparedEntry next, Refusal refusal) {
-        RefusalOutcome outcome = refusal.cause().outcomeFor(Origin.of(next, sent, blueprint.codec()), state.rules());
-        // Such work is never dropped. A timer is stored already, so setting it aside adds no item.
-        if (refusal.cause() == FailureCause.REJECTION_HANDLED && next.timer() == null) {
-            return outcome == RefusalOutcome.SET_ASIDE && shares.setsAside(next, growth)
-                    ? outcome
-                    : RefusalOutcome.RETRIED;
-        }
-        if (outcome == RefusalOutcome.REFUSED && refusal.cause().isOfSize()) {
-            return RefusalOutcome.RETRIED; // No results are logged, or even the refusal is too large to send.
-        }
-        boolean bounded = outcome == RefusalOutcome.SET_ASIDE && refusal.cause().isBounded() && !mustKeep(next.timer());
-        return bounded && !shares.setsAside(next, growth) ? RefusalOutcome.DROPPED : outcome;
-    }
+    /** What becomes of a refused command, with the reason that is logged for it. */
+    record Ruling(Refusal refusal, RefusalOutcome outcome) {}
 
-    /** Whether a timer may have been set aside before, or is a migration or maintenance. */
-    private boolean mustKeep(ManagedState.@Nullable Timer timer) {
-        String ofFramework = blueprint.machine().options().entities() ? "//" : ManagedState.Timer.RESULT;
-        return timer != null
-                && (timer.dueMillis() <= state.managed().retriedUntilMillis
-                        || timer.key().startsWith(ofFramework));
+    Ruling ruleOn(PreparedEntry next, Refusal refusal) {
+        RefusalOutcome outcome = refusal.cause().outcomeFor(Origin.of(next, sent, blueprint.codec()), state.rules());
+        if (outcome == RefusalOutcome.REFUSED && refusal.cause().isOfSize()) {
+            // No results are logged, or even the refusal is too large to send.
+            return new Ruling(refusal, RefusalOutcome.RETRIED);
+        }
+        if (outcome != RefusalOutcome.SET_ASIDE || !refusal.cause().isBounded() || shares.setsAside(next, growth)) {
+            return new Ruling(refusal, outcome);
+        }
+        // Without room, work stays as it is stored: a timer gets no reason, and a result's effect stays pending.
+        return next.timer() != null
+                ? new Ruling(refusal.because("See the leader's log."), outcome)
+                : new Ruling(
+                        refusal.because(
+                                "Too much work is set aside to add this, so retry or discard that. " + refusal.why()),
+                        RefusalOutcome.RETRIED);
     }
 }

@@ -25,7 +25,7 @@ public final class ClockSchedule {
         this.requested = state.counts().clockTicks();
     }
 
-    /** Whether no such timer may fire at this time, because the earliest is implausibly late and was not released. */
+    /** Whether some timers wait at this time, because they are implausibly late and were not released. */
     static boolean isTooLate(ManagedTables tables, long clockMillis) {
         return tables.hasImplausibleTimer(clockMillis) && !tables.hold.releasesLateTimers();
     }
@@ -34,15 +34,16 @@ public final class ClockSchedule {
     int step(long now, long millis, boolean paused) {
         wakeAt = Deadline.NEVER;
         ManagedTables tables = state.managed();
-        ManagedState.Timer first = tables.timers.firstOnClock();
-        if (first == null || paused || isOutstanding()) {
+        if (tables.timers.firstOnClock() == null || paused || isOutstanding()) {
             return 0;
         }
         long clock = state.time().at(millis).clockMillis();
-        int wanted = isTooLate(tables, clock) ? 0 : tables.timers.dueOnClock(clock, WAVE_MAX);
+        long from = tables.firesFromMillis(clock);
+        int wanted = tables.timers.dueOnClock(from, clock, WAVE_MAX);
         if (wanted == 0) {
+            ManagedState.Timer next = tables.timers.firstOnClock(from);
             // The wall clock may be set meanwhile, which the monotonic one does not show.
-            long wait = first.dueMillis() > clock ? first.dueMillis() - millis : TickSchedule.IDLE_MILLIS;
+            long wait = next == null ? TickSchedule.IDLE_MILLIS : next.dueMillis() - millis;
             wakeAt = Deadline.after(now, Math.min(wait, TickSchedule.IDLE_MILLIS) * 1_000_000);
         }
         requested += wanted;

@@ -43,10 +43,7 @@ public enum FailureCause {
     INVALID_ROWS(FAILED, SET_ASIDE, RETRIED, RETRIED, REFUSED, RETRIED),
     /** The key of its entity, or of one that it sends a command to, is invalid. */
     INVALID_KEY(REFUSED, SET_ASIDE, SET_ASIDE, RETRIED, REFUSED, RETRIED),
-    /**
-     * The fold has returned something that a rejection after a call discards. An effect's result is retried while too
-     * much is set aside.
-     */
+    /** The fold has returned something that a rejection after a call discards. */
     REJECTION_HANDLED(EXEMPT, SET_ASIDE, SET_ASIDE, RETRIED, EXEMPT, RETRIED),
     FOLD_THREW(FAILED, SET_ASIDE, SET_ASIDE, RETRIED, RETRIED, RETRIED),
     /** A machine with logged results does not reject on exceptions. The idempotency key stays free for the fix. */
@@ -82,9 +79,9 @@ public enum FailureCause {
         return this == NO_MEMORY && outcome == PARKED ? SET_ASIDE : outcome;
     }
 
-    /** Whether a program may cause it routinely, so that only a limited amount of work is set aside for it. */
+    /** Whether a program may cause it routinely, so that setting its work aside may add only a limited amount. */
     boolean isBounded() {
-        return this == FOLD_THREW || this == INVALID_KEY;
+        return this == FOLD_THREW || this == INVALID_KEY || this == REJECTION_HANDLED;
     }
 
     /** Whether it depends on encoded sizes, so that only a logged result can refuse a request for it. */

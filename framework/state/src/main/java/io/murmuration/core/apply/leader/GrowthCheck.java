@@ -134,9 +134,9 @@ public final class GrowthCheck {
     }
 
     /**
-     * What is left of another half of that room, which is for the partitions that have not filled it. Work that is
-     * never dropped can exceed any room, so a quarter of what they have not {@code taken} always remains. It is no
-     * more, because each leader counts that from zero.
+     * What is left of another half of that room, which is for the partitions that have not filled it. Timers can exceed
+     * any room, so a quarter of what they have not {@code taken} always remains. It is no more, because each leader
+     * counts that from zero.
      */
     long setAsideReserve(AppliedState<?> state, long taken) {
         Timers timers = state.managed().timers;

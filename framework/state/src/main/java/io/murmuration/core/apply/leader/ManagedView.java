@@ -79,8 +79,8 @@ public record ManagedView(
      * The signs of a wrong clock.
      *
      * @param aheadMillis by how much the log's time is ahead of both the clock of its last entry and that of this node
-     * @param tooLateAtMillis this node's clock, if it would fire no timer with a wall-clock time because the earliest
-     *     is implausibly late; otherwise 0
+     * @param tooLateAtMillis the time, if timers with a wall-clock time wait because they are implausibly late;
+     *     otherwise 0
      * @param leadMillis by how much the clock of the last entry is ahead of this node's. The age of an entry only
      *     lessens that, so one of the two clocks is or was wrong by at least as much
      */

@@ -38,6 +38,10 @@ record Refusal(
         return new Refusal(cause, why, command, thrown, ManagedState.Parked.AWAITING + what);
     }
 
+    Refusal because(String reason) {
+        return new Refusal(cause, reason, command, thrown, queue);
+    }
+
     /** Returns what to log in place of an entry. */
     Payload payloadFor(Payload original, RefusalOutcome outcome) {
         return switch (outcome) {

@@ -15,11 +15,6 @@ final class RefusalLog {
             warnOfWait(decision, port);
             return;
         }
-        if (rules.keepsWork() && decision.outcome() == RefusalOutcome.DROPPED) {
-            port.warn("drops timers and results of effects (their folds fail, and too many are set aside; retry or"
-                    + " discard those) command=" + refusal.command() + " index="
-                    + decision.entry().index());
-        }
         String sentence = sentence(decision);
         if (sentence != null) {
             port.report(sentence, refusal.thrown());

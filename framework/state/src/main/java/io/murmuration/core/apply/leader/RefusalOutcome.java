@@ -18,7 +18,7 @@ public enum RefusalOutcome {
     SET_ASIDE,
     /** The effect stays first in its key's queue, and is delivered again. */
     RETRIED,
-    /** The command is lost. */
+    /** The command is lost. Only feature levels below 7 have this outcome. */
     DROPPED,
     /** The entry is logged unchanged, and the replicas stop at it. */
     STOPS

@@ -141,7 +141,7 @@ record ReleaseGuard(AppliedState<?> state, DryRun request, BiPredicate<String, S
      *
      * @throws Postponed if it needs another leader
      */
-    void leaveToMajority() {
+    private void leaveToMajority() {
         if (state.logsResults()) {
             defer(request.voters().majority());
         }

@@ -70,7 +70,6 @@ final class SpeculativeState {
         this.state = copy;
         this.mutable = mutable;
         this.committed = committed;
-        copy.managed().retriedUntilMillis = committed.managed().retriedUntilMillis;
         copy.managed().setAsideInReserve = committed.managed().setAsideInReserve;
         if (copy.managed().effects instanceof RowEffects own
                 && committed.managed().effects instanceof RowEffects original
@@ -122,10 +121,9 @@ final class SpeculativeState {
             return null;
         }
         meter.refused(next.index());
-        RefusalOutcome outcome = admission.outcomeOf(next, refusal);
-        if (outcome == RefusalOutcome.DROPPED) {
-            releases.leaveToMajority(); // No rollback would bring the work back.
-        }
+        Admission.Ruling ruling = admission.ruleOn(next, refusal);
+        refusal = ruling.refusal();
+        RefusalOutcome outcome = ruling.outcome();
         // A Gateway resends a command that gets no answer.
         boolean unanswered = outcome == RefusalOutcome.OVERLOADED && unfinished.mayEndSoon(next, state);
         Payload payload = unanswered

@@ -190,13 +190,13 @@ public final class RowTimers implements Timers {
     }
 
     @Override
-    public @Nullable Timer firstOnClock() {
-        return onClock.first();
+    public @Nullable Timer firstOnClock(long fromMillis) {
+        return onClock.firstFrom(fromMillis);
     }
 
     @Override
-    public int dueOnClock(long clockMillis, int countMax) {
-        return Math.min(onClock.due(clockMillis), countMax);
+    public int dueOnClock(long fromMillis, long clockMillis, int countMax) {
+        return onClock.dueFrom(fromMillis, clockMillis, countMax);
     }
 
     /** Visits the timers that are due within a time, unless they are set aside. The visitor must change no timer. */

@@ -28,6 +28,14 @@ final class TimerList {
     private int count;
     private @Nullable Timer first;
 
+    /** No timer is due from the first of these times until before the second, so {@link #firstFrom} skips that. */
+    private long gapFromMillis;
+
+    private long gapUntilMillis;
+
+    /** The timer that follows the gap, if it is known. */
+    private @Nullable Timer afterGap;
+
     /** Negative until it is needed. It is not stored, because sizes differ between releases. */
     private long bytes = -1;
 
@@ -75,6 +83,10 @@ final class TimerList {
                 readUntil = earliest.last();
             }
         }
+        if (timer.dueMillis() >= gapFromMillis && timer.dueMillis() < gapUntilMillis) {
+            gapUntilMillis = timer.dueMillis();
+            afterGap = null;
+        }
         count++;
         return key;
     }
@@ -82,6 +94,7 @@ final class TimerList {
     void remove(Row row) {
         rows.delete(row);
         count--;
+        afterGap = null;
         bytes -= bytes < 0 ? 0 : row.value().length;
         if (earliest.remove(row.key())) {
             first = null;
@@ -106,6 +119,47 @@ final class TimerList {
             readMore();
         }
         return earliest.headSet(last, true).size();
+    }
+
+    /** The first timer that is not due before a time, or null. */
+    @Nullable
+    Timer firstFrom(long millis) {
+        Timer head = first();
+        if (head == null || head.dueMillis() >= millis) {
+            return head;
+        }
+        if (millis < gapFromMillis || millis > gapUntilMillis) {
+            gapFromMillis = millis;
+            gapUntilMillis = millis;
+            afterGap = null;
+        }
+        if (afterGap == null && gapUntilMillis != Long.MAX_VALUE) {
+            Row row = rows.scan(prefix(), keyBefore(gapUntilMillis), any -> false);
+            afterGap = row == null ? null : RowFormat.timer(row);
+            gapUntilMillis = afterGap == null ? Long.MAX_VALUE : afterGap.dueMillis();
+        }
+        return afterGap;
+    }
+
+    /** Counts the timers that are due from one time up to another. It may stop before the limit if there are many. */
+    int dueFrom(long fromMillis, long untilMillis, int countMax) {
+        Timer start = firstFrom(fromMillis);
+        if (start == null || start.dueMillis() > untilMillis) {
+            return 0;
+        }
+        if (start.equals(first())) {
+            return Math.min(due(untilMillis), countMax);
+        }
+        int[] due = {0};
+        rows.scan(
+                prefix(),
+                keyBefore(start.dueMillis()),
+                row -> RowKind.numberIn(row.key(), 2) <= untilMillis && ++due[0] < countMax);
+        return due[0];
+    }
+
+    private byte[] keyBefore(long dueMillis) {
+        return keyOf(dueMillis - 1, Long.MAX_VALUE);
     }
 
     private void readMore() {

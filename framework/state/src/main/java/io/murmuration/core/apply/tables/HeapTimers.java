@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps timers in the heap. */
 public final class HeapTimers implements Timers {
+    private static final Encoded NO_COMMAND = new Encoded(0, "", new byte[0]);
+
     private final Map<String, Timer> byKey = new HashMap<>();
 
     /** Each timer is in one of these four. */
@@ -175,13 +177,18 @@ public final class HeapTimers implements Timers {
     }
 
     @Override
-    public @Nullable Timer firstOnClock() {
-        return onClock.isEmpty() ? null : onClock.first();
+    public @Nullable Timer firstOnClock(long fromMillis) {
+        return onClock.ceiling(before(fromMillis));
     }
 
     @Override
-    public int dueOnClock(long clockMillis, int countMax) {
-        return due(onClock, clockMillis, countMax);
+    public int dueOnClock(long fromMillis, long clockMillis, int countMax) {
+        return due(onClock.tailSet(before(fromMillis), true), clockMillis, countMax);
+    }
+
+    /** Sorts before all timers that are due at this time. */
+    private static Timer before(long millis) {
+        return new Timer("", millis, Long.MIN_VALUE, NO_COMMAND);
     }
 
     private static int due(NavigableSet<Timer> list, long millis, int countMax) {

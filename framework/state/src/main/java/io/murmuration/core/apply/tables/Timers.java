@@ -48,11 +48,16 @@ public interface Timers {
     int due(long elapsedMillis, int countMax);
 
     /** The earliest timer with a wall-clock time, or null. */
-    @Nullable
-    Timer firstOnClock();
+    default @Nullable Timer firstOnClock() {
+        return firstOnClock(0);
+    }
 
-    /** Like {@link #due}, for the timers with a wall-clock time. */
-    int dueOnClock(long clockMillis, int countMax);
+    /** The earliest timer with a wall-clock time that is not before this one, or null. The time is not negative. */
+    @Nullable
+    Timer firstOnClock(long fromMillis);
+
+    /** Like {@link #due}, for the timers with a wall-clock time in a range. */
+    int dueOnClock(long fromMillis, long clockMillis, int countMax);
 
     /** The earliest timer that is parked for an effect key, or null. */
     @Nullable

@@ -75,6 +75,29 @@ class ManagedRowsTest {
         assertThat(store.table().size()).isZero();
     }
 
+    @Test
+    void timersOnTheClockAreFoundFromAnyTime() {
+        Random random = new Random(1);
+        HeapTimers heap = new HeapTimers(List.of());
+        RowTimers timers = new RowTimers(rows, RowCounters.INITIAL.timers());
+        for (int step = 0; step < 3_000; step++) {
+            String key = "k" + random.nextInt(12);
+            int due = random.nextInt(40);
+            boolean cancels = random.nextInt(3) == 0;
+            for (Timers each : List.of(heap, timers)) {
+                if (cancels) {
+                    each.cancel(key);
+                } else {
+                    each.schedule(key, due, value(due), new ManagedState.OnClock());
+                }
+            }
+            int from = step / 70 + random.nextInt(4);
+            int until = from + random.nextInt(20);
+            assertThat(timers.firstOnClock(from)).isEqualTo(heap.firstOnClock(from));
+            assertThat(timers.dueOnClock(from, until, 3)).isEqualTo(heap.dueOnClock(from, until, 3));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {5, 60, 1_500})
     void timersBehaveAsInTheHeap(int seed) {
