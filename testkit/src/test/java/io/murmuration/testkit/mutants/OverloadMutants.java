@@ -7,6 +7,7 @@ final class OverloadMutants {
     private static final String SOURCE = "overload";
     private static final String PEAKS = "io.murmuration.testkit.sim.load.OverloadTest#";
     private static final String TURNS = "io.murmuration.testkit.sim.load.TurnsTest#";
+    private static final String JOB = "io.murmuration.testkit.sim.load.BatchJobTest#";
     private static final String GATEWAY = "io.murmuration.core.client.CommandAdmissionTest#";
 
     private OverloadMutants() {}
@@ -30,8 +31,23 @@ final class OverloadMutants {
                         .patch("core/log/Proposals.java", "Kind.of(fresh)", "Kind.CALLER")
                         .caughtByUnitTest(PEAKS + "patientCallersOfAnotherNodeLetOtherShardsIn"),
                 Mutant.of("gateway keeps other shards behind a batch job", SOURCE, "none of their attempts is sent")
-                        .patch("core/client/Client.java", "apart ? 1 : 0", "0")
+                        .patch("core/client/ClientSessions.java", "if (apart) {", "if (false) {")
                         .caughtByUnitTest(PEAKS + "patientCallersBehindTheSendWindowLetOtherShardsIn"),
+                Mutant.of("callers share a session with a batch job", SOURCE, "those with short timeouts are refused")
+                        .patch("core/client/ClientSessions.java", "|| pending.highestRank() == rank", "|| true")
+                        .caughtByUnitTest(JOB + "aJobThatOverloadsTheGroupIsRefusedAlone"),
+                Mutant.of("commands overtake their own rank", SOURCE, "a caller's commands change their order")
+                        .patch("core/client/ClientSessions.java", "next.follows = home.session.open();", "")
+                        .caughtByUnitTest(JOB + "commandsWithEqualTimeoutsKeepTheirOrder"),
+                Mutant.of("resent batch job counts as impatient", SOURCE, "callers are refused after a failover")
+                        .patch("core/log/Proposals.java", "silent.add(copy.gatewayId);", "")
+                        .caughtByUnitTest(JOB + "itDoesNotDelayOtherCallersAfterAFailover"),
+                Mutant.of("patient callers get no turn", SOURCE, "an overload fails a batch job")
+                        .patch("core/model/flow/Patience.java", "passedOver++ < PASSED_OVER_MAX", "true")
+                        .caughtByUnitTest(JOB + "itFinishesAlthoughTheOtherCallersOverloadTheGroup"),
+                Mutant.of("timers wait for a whole batch job", SOURCE, "they fire many seconds late")
+                        .patch("core/log/Proposals.java", "wait <= precedenceNanos", "true")
+                        .caughtByUnitTest(JOB + "timersWaitForItOnlyBriefly"),
                 Mutant.of("admission ignores time", SOURCE, "every command is applied after its timeout")
                         .patch("core/log/DeadlineCheck.java", "if (due != null) {", "if (false) {")
                         .caughtByUnitTest(PEAKS + "aPeakOfEntityCommandsIsServed"),
@@ -90,7 +106,7 @@ final class OverloadMutants {
                                 "false")
                         .caughtByUnitTest(TURNS + "aSlowFollowerGetsFewQueries"),
                 Mutant.of("reads stay in order while callers leave", SOURCE, "each runs as its caller gives up")
-                        .patch("actor/gateway/ReadQueue.java", "now - newestFirstUntil < 0", "false")
+                        .patch("actor/gateway/ReadQueue.java", "now - lane.newestFirstUntil < 0", "false")
                         .caughtByUnitTest(TURNS + "queriesAreAnsweredWhileTheirCallersKeepLeaving"),
                 Mutant.of("commands keep the time of their arrival", SOURCE, "a lease ends when it is granted")
                         .patch("core/log/Proposals.java", "batchAt - copy.arrival.nanos()", "0")
@@ -99,7 +115,7 @@ final class OverloadMutants {
                         .patch("core/log/Proposals.java", "now - copy.queuedAt <= waited", "false")
                         .caughtByUnitTest(TURNS + "aTimerDoesNotOvertakeAnEarlierCommand"),
                 Mutant.of("any cancellation reorders the reads", SOURCE, "the oldest ones are refused")
-                        .patch("actor/gateway/ReadQueue.java", "abandoned && waiting == 0", "abandoned")
+                        .patch("actor/gateway/ReadQueue.java", "abandoned && lane.waiting == 0", "abandoned")
                         .caughtByUnitTest(TURNS + "oneImpatientCallerDoesNotReorderTheQueriesOfOthers"),
                 Mutant.of("reads never end their turn", SOURCE, "commands and reads wait in the mailbox")
                         .patch("actor/gateway/ReadQueue.java", "return turnLeft <= 0;", "return false;")

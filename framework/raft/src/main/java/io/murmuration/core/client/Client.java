@@ -4,7 +4,6 @@ import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.admin.AdminRequest;
-import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,11 +28,7 @@ public final class Client {
 
     private final LeaderSearch search;
 
-    /**
-     * The session of the callers, and from their first use on one for essential commands. A session is served in order,
-     * so neither kind could get past a backlog of the other.
-     */
-    private CommandTracker[] sessions;
+    private final ClientSessions sessions;
 
     private final ReadTracker reads;
     private final ClientSettings settings;
@@ -65,7 +60,7 @@ public final class Client {
         group = settings.group();
         nodes = settings.members();
         search = new LeaderSearch(settings);
-        sessions = new CommandTracker[] {new CommandTracker(settings, search, random)};
+        sessions = new ClientSessions(settings.tNanos(), () -> new CommandTracker(settings, search, random));
         UUID gatewayId = new UUID(random.nextLong(), random.nextLong());
         reads = new ReadTracker(settings, search, gatewayId, RECOVERING);
         adminRequests = new AdminRequestTracker(settings, search, gatewayId);
@@ -75,13 +70,7 @@ public final class Client {
     public List<Effect> ask(Request request, Encoded command, long now) {
         List<Effect> out = new ArrayList<>(0);
         if (admit(request, out)) {
-            // An intervention also ends the caching of its session's replies, on which a purge relies.
-            boolean apart = request.essential()
-                    && (SystemCommand.of(command) == null || !sessions[0].open().isEmpty());
-            if (apart && sessions.length == 1) {
-                sessions = new CommandTracker[] {sessions[0], new CommandTracker(settings, search, random)};
-            }
-            sessions[apart ? 1 : 0].ask(request, command, now, out);
+            sessions.ask(request, command, now, out);
             flushSoon(out);
         }
         return out;
@@ -231,7 +220,7 @@ public final class Client {
     public List<Effect> wake(long now) {
         List<Effect> out = new ArrayList<>();
         String notJoined = joined ? "" : whyDown;
-        for (CommandTracker commands : sessions) {
+        for (CommandTracker commands : sessions.all()) {
             commands.expire(now, notJoined, out);
             commands.retry(now);
         }
@@ -252,7 +241,7 @@ public final class Client {
      */
     public long wakeAt() {
         long at = Deadline.earlier(reads.wakeAt(), adminRequests.wakeAt());
-        for (CommandTracker commands : sessions) {
+        for (CommandTracker commands : sessions.all()) {
             at = Deadline.earlier(at, commands.wakeAt());
         }
         at = at == Deadline.NEVER ? at : Deadline.earlier(at, search.resumeAt());
@@ -314,7 +303,7 @@ public final class Client {
     private void join(boolean another, long now, List<Effect> out) {
         joined = true;
         if (another) {
-            for (CommandTracker commands : sessions) {
+            for (CommandTracker commands : sessions.all()) {
                 commands.lose(now, out);
             }
             reads.forget();
@@ -351,7 +340,7 @@ public final class Client {
      */
     public List<Effect> received(String from, ClientRpc answer, long now) {
         List<Effect> out = new ArrayList<>();
-        for (CommandTracker commands : sessions) {
+        for (CommandTracker commands : sessions.all()) {
             commands.received(from, answer, now, out);
         }
         if (answer instanceof ClientRpc.ReadReady ready) {
@@ -387,7 +376,7 @@ public final class Client {
     public List<Effect> close(String why, long now) {
         List<Effect> out = new ArrayList<>();
         closed = why;
-        for (CommandTracker commands : sessions) {
+        for (CommandTracker commands : sessions.all()) {
             commands.close(why, now, out);
         }
         reads.close(why, out);
@@ -401,14 +390,8 @@ public final class Client {
     /** {@return a view of this node's pending commands at the given monotonic time} */
     public ClientView view(long now) {
         List<CommandBacklog> backlogs =
-                Arrays.stream(sessions).map(CommandTracker::open).toList();
-        return ClientView.of(backlogs, oldestCommand(), search, settings.bytesMax(), now);
-    }
-
-    private @Nullable PendingCommand oldestCommand() {
-        PendingCommand one = sessions[0].open().oldest();
-        PendingCommand other = sessions[sessions.length - 1].open().oldest();
-        return one == null || (other != null && other.request.askedAt() - one.request.askedAt() < 0) ? other : one;
+                sessions.all().stream().map(CommandTracker::open).toList();
+        return ClientView.of(backlogs, sessions.oldest(), search, settings.bytesMax(), now);
     }
 
     /**
@@ -446,7 +429,7 @@ public final class Client {
 
     /** Since when the oldest request has been waiting for another node, or {@link Deadline#NEVER}. */
     long waitingSince() {
-        PendingCommand command = oldestCommand();
+        PendingCommand command = sessions.oldest();
         long since = Deadline.earlier(reads.waitingSince(), adminRequests.waitingSince());
         since = command == null ? since : Deadline.earlier(since, command.request.askedAt());
         return queries == null ? since : Deadline.earlier(since, queries.waitingSince());
@@ -500,12 +483,7 @@ public final class Client {
     private List<Effect> proceed(long now, List<Effect> out) {
         search.resume(now);
         if (joined && closed == null) {
-            boolean anyPending = false;
-            for (CommandTracker commands : sessions) {
-                commands.send(now, out);
-                anyPending |= !commands.open().isEmpty();
-            }
-            reads.send(anyPending, now, out);
+            reads.send(sessions.send(now, out), now, out);
             if (queries != null) {
                 queries.send(now, out);
             }

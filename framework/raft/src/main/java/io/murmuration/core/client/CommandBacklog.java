@@ -1,5 +1,6 @@
 package io.murmuration.core.client;
 
+import io.murmuration.core.model.flow.Patience;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -20,6 +21,11 @@ final class CommandBacklog {
     private final DeadlineQueue<PendingCommand> deadlines = new DeadlineQueue<>();
     private int size;
     private long bytes;
+
+    /** How many commands have each rank of {@link Patience}, and the set of the ranks that have any. */
+    private final int[] sizeByRank = new int[Patience.RANKS];
+
+    private int ranks;
 
     /** The lowest pending sequence number; undefined while the backlog is empty. */
     private long lowest;
@@ -44,6 +50,7 @@ final class CommandBacklog {
         Request request = command.request;
         command.expiry = deadlines.set(request.deadline(), request.number(), command);
         bytes += command.command.size();
+        count(command, 1);
     }
 
     private void widen(long sequence) {
@@ -72,6 +79,21 @@ final class CommandBacklog {
         }
         deadlines.cancel(command.expiry);
         bytes -= command.command.size();
+        count(command, -1);
+    }
+
+    private void count(PendingCommand command, int sign) {
+        int rank = command.request.patience();
+        sizeByRank[rank] += sign;
+        ranks = holds(rank) ? ranks | 1 << rank : ranks & ~(1 << rank);
+    }
+
+    boolean holds(int rank) {
+        return sizeByRank[rank] > 0;
+    }
+
+    int highestRank() {
+        return Patience.highest(ranks);
     }
 
     /** Removes all commands and returns them in order. */
@@ -85,6 +107,8 @@ final class CommandBacklog {
         }
         Arrays.fill(ring, null);
         deadlines.clear();
+        Arrays.fill(sizeByRank, 0);
+        ranks = 0;
         size = 0;
         bytes = 0;
         return removed;

@@ -34,6 +34,8 @@ final class CommandTracker {
     static final int AHEAD_MAX = 64 << 10;
     /** The maximum size of the commands in one message. A larger command is sent alone. */
     static final int BATCH_BYTES_MAX = 128 << 10;
+    /** Whatever other sessions hold, this one may use the Gateway's limit divided by this. */
+    private static final int RESERVED_PARTS = 64;
 
     private final ClientSettings settings;
     private final LeaderSearch search;
@@ -49,6 +51,7 @@ final class CommandTracker {
     /** Whether the session has ended. Nothing more is sent in it, but outcomes of sent commands are still accepted. */
     private boolean ended;
 
+    private boolean held;
     private long nextSequence = 1;
     private long nextBatch = 1;
     private @Nullable Batch opening;
@@ -72,15 +75,18 @@ final class CommandTracker {
 
     // ---- requests
 
-    void ask(Request request, Encoded command, long now, List<Effect> out) {
+    /** {@code bytesElsewhere} are pending in the sessions with which this one shares the limit. */
+    void ask(Request request, Encoded command, long bytesElsewhere, long now, List<Effect> out) {
         long lowest = backlog.lowestOr(nextSequence);
         // The limit may equal that of a command, which does not count its source.
         boolean alone = backlog.isEmpty() && SourcedCommand.hasSource(command);
-        boolean large = backlog.bytes() + command.size() > settings.bytesMax() && !alone;
+        long room = Math.max(settings.bytesMax() - bytesElsewhere, settings.bytesMax() / RESERVED_PARTS);
+        boolean large = backlog.bytes() + command.size() > room && !alone;
         if (large || nextSequence - lowest > AHEAD_MAX) {
             Duration after = settings.retryAfter(overloads);
             String sentence = large
-                    ? ErrorMessages.tooManyBytes(settings.group(), backlog.bytes(), settings.bytesMax(), after)
+                    ? ErrorMessages.tooManyBytes(
+                            settings.group(), backlog.bytes() + bytesElsewhere, settings.bytesMax(), after)
                     : ErrorMessages.tooManySequenceNumbers(settings.group(), lowest, AHEAD_MAX, after);
             out.add(new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after));
             return;
@@ -98,8 +104,13 @@ final class CommandTracker {
 
     // ---- sending
 
-    /** Sends as many commands as the window allows, in order. Opens the session first if necessary. */
-    void send(long now, List<Effect> out) {
+    /**
+     * Sends as many commands as the window allows, in order. Opens the session first if necessary.
+     *
+     * @param held whether the commands must wait for earlier ones in another session
+     */
+    void send(boolean held, long now, List<Effect> out) {
+        this.held = held;
         follow();
         if (ended && inFlight.isEmpty()) {
             lose(now, out);
@@ -107,7 +118,12 @@ final class CommandTracker {
         if (Deadline.due(backoffUntil, now)) {
             backoffUntil = Deadline.NEVER;
         }
-        if (ended || backlog.isEmpty() || !search.known() || search.paused() || backoffUntil != Deadline.NEVER) {
+        if (held
+                || ended
+                || backlog.isEmpty()
+                || !search.known()
+                || search.paused()
+                || backoffUntil != Deadline.NEVER) {
             return;
         }
         if (session == 0 || mustRenew(now)) {
@@ -439,7 +455,7 @@ final class CommandTracker {
             String sentence = ErrorMessages.behindOtherGroups(group, request, now);
             return new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, settings.retryAfter(0));
         }
-        if (search.known() && admission.isBusy(now)) {
+        if (search.known() && (held || admission.isBusy(now))) {
             return tooLate(request, null, now);
         }
         String sentence = search.known() && !inFlight.isEmpty()

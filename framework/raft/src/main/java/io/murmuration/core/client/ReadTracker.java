@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -367,7 +368,23 @@ final class ReadTracker {
         return new Effect.Fail(request.number(), Failure.CLOSED, ErrorMessages.replicaDown(settings.group(), whyDown));
     }
 
+    /** The Machine queues each batch by the patience of its reads. */
     private void query(long index, List<Read> reads, List<Effect> out) {
+        int ranks = 0;
+        for (Read read : reads) {
+            ranks |= 1 << read.request.patience();
+        }
+        if (Integer.bitCount(ranks) == 1) {
+            handOver(index, reads, out);
+            return;
+        }
+        reads.stream()
+                .collect(Collectors.groupingBy(read -> read.request.patience(), TreeMap::new, Collectors.toList()))
+                .values()
+                .forEach(alike -> handOver(index, alike, out));
+    }
+
+    private void handOver(long index, List<Read> reads, List<Effect> out) {
         long handedOver = ++lastHandedOver;
         withMachine.put(handedOver, reads);
         readsWithMachine += reads.size();

@@ -1,5 +1,6 @@
 package io.murmuration.core.client;
 
+import io.murmuration.core.model.flow.Patience;
 import java.util.Comparator;
 
 /**
@@ -23,5 +24,9 @@ public record Request(long number, long askedAt, long deadline, boolean essentia
 
     long timeout() {
         return deadline - askedAt;
+    }
+
+    int patience() {
+        return Patience.of(timeout());
     }
 }

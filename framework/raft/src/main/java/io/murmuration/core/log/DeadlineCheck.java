@@ -3,6 +3,8 @@ package io.murmuration.core.log;
 import io.murmuration.core.log.QueuedMessage.Kind;
 import io.murmuration.core.model.flow.LoadShedder;
 import io.murmuration.core.model.time.Deadline;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,16 +18,29 @@ final class DeadlineCheck {
 
     private final LogState state;
     private final Proposals proposals;
-    private final LoadShedder shedder;
+    private final Map<Integer, Lane> lanes = new TreeMap<>();
     private final long unit;
 
     private long checkAt = Deadline.NEVER;
     private long refusedAt = Deadline.NEVER;
     private long takenAt;
-    private int lastBatch;
 
-    /** How many commands of callers the current check has kept, and expects to be served. */
-    private long ahead;
+    /** The callers of one rank of patience. Each rank is judged by its own queue and its own rate. */
+    private static final class Lane {
+        final LoadShedder shedder;
+        int lastBatch;
+
+        /** How many of its commands the current check has kept, and expects to be served. */
+        long ahead;
+
+        // Its commands in the batch that is being taken, and when the first of them was queued.
+        int taking;
+        long queuedAt;
+
+        Lane(long unit) {
+            this.shedder = new LoadShedder(unit);
+        }
+    }
 
     /** What a Gateway has said about a command, on this node's clock. */
     static final class Due {
@@ -45,15 +60,30 @@ final class DeadlineCheck {
         this.state = state;
         this.proposals = proposals;
         this.unit = state.settings().timeoutNanos();
-        this.shedder = new LoadShedder(unit);
     }
 
-    /** A batch has left the queue, with so many commands of callers. Their rate reflects the turns of other work. */
-    void taken(int count, long waitedNanos, long now) {
+    private Lane laneOf(QueuedMessage copy) {
+        return lanes.computeIfAbsent(copy.rank, rank -> new Lane(unit));
+    }
+
+    /** So many entries of a message are leaving the queue. */
+    void taking(QueuedMessage copy, int count) {
+        if (copy.kind == Kind.CALLER) {
+            Lane lane = laneOf(copy);
+            lane.queuedAt = lane.taking == 0 ? copy.queuedAt : lane.queuedAt;
+            lane.taking += count;
+        }
+    }
+
+    /** The batch is complete. The rate of a rank reflects the turns of other work. */
+    void taken(long now) {
         takenAt = now;
-        if (count > 0) {
-            lastBatch = count;
-            shedder.served(count, waitedNanos, now);
+        for (Lane lane : lanes.values()) {
+            if (lane.taking > 0) {
+                lane.lastBatch = lane.taking;
+                lane.shedder.served(lane.taking, now - lane.queuedAt, now);
+                lane.taking = 0;
+            }
         }
         if (proposals.isEmpty()) {
             checkAt = Deadline.NEVER;
@@ -83,10 +113,10 @@ final class DeadlineCheck {
         }
         int before = proposals.size();
         if (proposals.waitedNanos(now) >= unit / 10) {
-            ahead = 0;
+            lanes.values().forEach(lane -> lane.ahead = 0);
             boolean moves = Math.min(Math.abs(now - takenAt), proposals.waitedNanos(now)) < 2 * unit;
             String cause = heldBy == null || (moves && heldBy.isOrdinary()) ? null : heldBy.clause();
-            proposals.shed(state, reserved, cause, (kind, due) -> isLate(kind, due, latency, now));
+            proposals.shed(state, reserved, cause, (copy, due) -> isLate(copy, due, latency, now));
             proposals.askForDeadlines(state, unit / 2, now);
         }
         checkAt = proposals.isEmpty() ? Deadline.NEVER : Deadline.after(now, unit / 25);
@@ -98,8 +128,10 @@ final class DeadlineCheck {
         return refusedAt == Deadline.NEVER ? -1 : now - refusedAt;
     }
 
-    private boolean isLate(Kind kind, @Nullable Due due, long latency, long now) {
-        boolean counts = kind == Kind.CALLER;
+    private boolean isLate(QueuedMessage copy, @Nullable Due due, long latency, long now) {
+        Lane lane = laneOf(copy);
+        LoadShedder shedder = lane.shedder;
+        boolean counts = copy.kind == Kind.CALLER;
         if (due != null) {
             long waitMax = due.at - now - shedder.needed(latency, due.timeout);
             if (waitMax < 0) {
@@ -107,14 +139,14 @@ final class DeadlineCheck {
                 return true;
             }
             // The next batch is always filled, because smaller ones would lower the rate.
-            long waitsFor = ahead < FEW_ENTRIES ? 0 : ahead - lastBatch;
+            long waitsFor = lane.ahead < FEW_ENTRIES ? 0 : lane.ahead - lane.lastBatch;
             if (counts && !due.admitted && shedder.refuses(waitsFor, waitMax, due.timeout, now)) {
                 return true;
             }
             due.admitted = true;
             counts &= shedder.fits(waitsFor, waitMax, now);
         }
-        ahead += counts ? 1 : 0;
+        lane.ahead += counts ? 1 : 0;
         return false;
     }
 }

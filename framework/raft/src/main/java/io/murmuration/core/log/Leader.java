@@ -1,6 +1,5 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.log.QueuedMessage.Kind;
 import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.ClientRpc.Open;
 import io.murmuration.core.model.ClientRpc.Proposal;
@@ -495,11 +494,9 @@ final class Leader {
     }
 
     private List<Entry> takeBatch(int countMax, long now) {
-        int callers = proposals.size(Kind.CALLER);
-        long waited = proposals.waitedNanos(Kind.CALLER, now);
-        List<Entry> batch = proposals.take(state.tail().lastIndex(), term, BATCH_BYTES, countMax);
+        List<Entry> batch = proposals.take(state.tail().lastIndex(), term, BATCH_BYTES, countMax, deadlines::taking);
         gate.taken(batch.size(), now);
-        deadlines.taken(callers - proposals.size(Kind.CALLER), waited, now);
+        deadlines.taken(now);
         return batch;
     }
 

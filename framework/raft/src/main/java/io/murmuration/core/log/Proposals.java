@@ -12,20 +12,25 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.flow.Patience;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.LongUnaryOperator;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +64,7 @@ final class Proposals {
     private static final UUID MACHINE = new UUID(0, 0);
 
     private final ArrayDeque<QueuedMessage> queue = new ArrayDeque<>();
+    private final CallerOrder order = new CallerOrder(queue);
     /** The uncommitted runs in the log, in order. */
     private final ArrayDeque<Run> appended = new ArrayDeque<>();
     /** The runs from past leaderships whose outcome is unknown. */
@@ -68,6 +74,9 @@ final class Proposals {
 
     /** From this wait on, the kinds of work take turns. */
     private final long backlogNanos;
+
+    /** Callers that have waited this long no longer hold up the Machine's own entries. */
+    private final long precedenceNanos;
 
     private int queued;
     private int queuedOwn;
@@ -86,6 +95,7 @@ final class Proposals {
 
     Proposals(long electionTimeoutNanos) {
         this.backlogNanos = electionTimeoutNanos / 5;
+        this.precedenceNanos = 4 * electionTimeoutNanos;
     }
 
     /** The size that a message counts against the limits. */
@@ -158,6 +168,9 @@ final class Proposals {
         QueuedMessage copy =
                 new QueuedMessage(kind, node, message.gatewayId(), message.batch(), at, sequences, payloads);
         copy.highestSequence = highest;
+        boolean continues = earlier != null
+                && earlier.getLast().taken < earlier.getLast().payloads.size();
+        copy.rank = earlier != null && continues ? earlier.getLast().rank : order.unknownRank();
         uncommitted
                 .computeIfAbsent(copy.gatewayId, gatewayId -> new ArrayDeque<>(2))
                 .add(copy);
@@ -236,10 +249,24 @@ final class Proposals {
         }
         List<QueuedMessage> overtaken = new ArrayList<>();
         // A timer must not fire before a command that has arrived in time to cancel it.
-        long waited = waitedNanos(lastTaken, now);
+        long waited = precedence(lastTaken, now);
         queue.removeIf(copy -> (copy.kind == lastTaken || (copy.kind == Kind.OWN && now - copy.queuedAt <= waited))
                 && overtaken.add(copy));
         queue.addAll(overtaken);
+    }
+
+    /** The longest wait of a kind, without the ranks whose backlog is so long that they would starve the timers. */
+    private long precedence(Kind kind, long now) {
+        long[] byRank = new long[Patience.RANKS];
+        for (QueuedMessage copy : queue) {
+            if (copy.kind == kind) {
+                byRank[copy.rank] = Math.max(byRank[copy.rank], now - copy.queuedAt);
+            }
+        }
+        return Arrays.stream(byRank)
+                .filter(wait -> wait <= precedenceNanos)
+                .max()
+                .orElse(0);
     }
 
     /** How long the oldest entry has been in the queue, or 0. */
@@ -249,30 +276,40 @@ final class Proposals {
     }
 
     long waitedNanos(Kind kind, long now) {
+        long waited = 0;
         if (size(kind) > 0) {
             for (QueuedMessage copy : queue) {
                 if (copy.kind == kind) {
-                    return now - copy.queuedAt;
+                    waited = Math.max(waited, now - copy.queuedAt);
+                    if (!order.isMixed()) {
+                        break;
+                    }
                 }
             }
         }
-        return 0;
+        return waited;
     }
 
     /** Asks each Gateway for the deadlines that are missing, and again after an interval. */
     void askForDeadlines(LogState state, long interval, long now) {
         Map<UUID, List<Long>> missing = new LinkedHashMap<>();
+        Set<UUID> silent = new HashSet<>();
         for (QueuedMessage copy : queue) {
             List<Long> sequences = copy.askedAt == Deadline.NEVER || now - copy.askedLastAt >= interval
                     ? copy.withoutDeadline()
                     : List.of();
             if (!sequences.isEmpty()) {
+                if (copy.askedAt != Deadline.NEVER) {
+                    silent.add(copy.gatewayId);
+                }
                 copy.askedAt = Deadline.earlier(copy.askedAt, now);
                 copy.askedLastAt = now;
                 missing.computeIfAbsent(copy.gatewayId, gatewayId -> new ArrayList<>())
                         .addAll(sequences);
             }
         }
+        // A backlog that was resent after a failover has no deadlines, and must not hold up the other callers.
+        silent.forEach(gatewayId -> rank(Objects.requireNonNull(uncommitted.get(gatewayId)), Patience.RANKS - 1));
         missing.forEach((gatewayId, sequences) -> state.emit(new Effect.Answer(
                 Objects.requireNonNull(uncommitted.get(gatewayId)).element().node,
                 Refused.askingForDeadlines(gatewayId, sequences))));
@@ -284,6 +321,16 @@ final class Proposals {
             Map<Long, ClientRpc.TimeLeft> told = new HashMap<>();
             message.commands().forEach(each -> told.put(each.sequence(), each));
             copies.forEach(copy -> copy.setDeadlines(told));
+            rank(copies, copies.getLast().rank);
+        }
+    }
+
+    /** A session is as patient as its most patient command. */
+    private void rank(ArrayDeque<QueuedMessage> session, int ifUnknown) {
+        if (session.element().kind == Kind.CALLER) {
+            int known =
+                    session.stream().mapToInt(QueuedMessage::knownRank).max().orElse(-1);
+            order.rank(session, known < 0 ? ifUnknown : known);
         }
     }
 
@@ -296,7 +343,7 @@ final class Proposals {
             LogState state,
             int reserved,
             @Nullable String cause,
-            BiPredicate<Kind, DeadlineCheck.@Nullable Due> isLate) {
+            BiPredicate<QueuedMessage, DeadlineCheck.@Nullable Due> isLate) {
         int skipped = 0;
         int before = queued;
         Map<Long, List<Long>> late = new TreeMap<>();
@@ -306,7 +353,7 @@ final class Proposals {
             if (copy.node.isEmpty()) {
                 continue;
             }
-            copy.removeLate(copy.taken + skips, due -> isLate.test(copy.kind, due), at -> {
+            copy.removeLate(copy.taken + skips, due -> isLate.test(copy, due), at -> {
                 late.computeIfAbsent(copy.batchAt(at), batch -> new ArrayList<>())
                         .add(copy.sequences.get(at));
                 count(copy.kind, copy.payloads.get(at), -1);
@@ -322,9 +369,10 @@ final class Proposals {
         }
     }
 
-    /** Fixes the timestamps of the next batch, which must be the same in its dry run and in the log. */
+    /** Fixes the order and the timestamps of the next batch, which must be the same in its dry run and in the log. */
     void beginBatch(long now) {
         batchAt = now;
+        order.arrange();
     }
 
     private long millisOf(QueuedMessage copy) {
@@ -347,8 +395,12 @@ final class Proposals {
         return batch;
     }
 
-    /** Takes the batch that follows {@code lastIndex}: as many queued entries as fit, but at least one. */
-    List<Entry> take(long lastIndex, long term, long bytesMax, int countMax) {
+    /**
+     * Takes the batch that follows {@code lastIndex}: as many queued entries as fit, but at least one.
+     *
+     * @param parts receives each message that has contributed, and its number of entries
+     */
+    List<Entry> take(long lastIndex, long term, long bytesMax, int countMax, ObjIntConsumer<QueuedMessage> parts) {
         List<Entry> batch = new ArrayList<>();
         long bytes = 0;
         for (QueuedMessage copy = queue.peek(); copy != null; copy = queue.peek()) {
@@ -369,6 +421,7 @@ final class Proposals {
             }
             if (copy.taken > from) {
                 appended.add(new Run(copy, from, copy.taken, first));
+                parts.accept(copy, copy.taken - from);
             }
             if (full) {
                 break;

@@ -2,6 +2,7 @@ package io.murmuration.core.log;
 
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.flow.Patience;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.time.Deadline;
@@ -45,6 +46,9 @@ final class QueuedMessage {
     final List<Payload> payloads;
 
     final Moment arrival;
+
+    /** The {@link Patience} of its session, if that is one of callers. */
+    int rank;
 
     int taken;
     /** How many of its payloads are known to be committed. */
@@ -111,6 +115,16 @@ final class QueuedMessage {
                                 askedAt + time.leftMillis() * 1_000_000, time.timeoutMillis() * 1_000_000));
             }
         }
+    }
+
+    /** The highest rank among the known timeouts of its queued commands, or -1. */
+    int knownRank() {
+        int highest = -1;
+        for (int at = taken; at < sequences.size() && !deadlines.isEmpty(); at++) {
+            DeadlineCheck.Due due = deadlines.get(sequences.get(at));
+            highest = due == null || due.timeout == 0 ? highest : Math.max(highest, Patience.of(due.timeout));
+        }
+        return highest;
     }
 
     /** The queued commands whose deadline is not known. */

@@ -51,6 +51,11 @@ final class ReadBatch implements Consumer<ReadContext> {
         queue.add(this, context);
     }
 
+    /** The others have similar timeouts. */
+    PendingRead first() {
+        return reads.element().read();
+    }
+
     int size() {
         return reads.size();
     }
@@ -113,7 +118,7 @@ final class ReadBatch implements Consumer<ReadContext> {
                 Numbered next = reads.remove();
                 if (!next.read().outcome().isSettled()) {
                     next.read().carryOut(context, readers, gateway);
-                    queue.served(queuedAt);
+                    queue.served(next.read(), queuedAt);
                 }
                 part.add(next.number());
                 // An answer has no size until it is encoded, but it cannot hold more than its query has allocated.

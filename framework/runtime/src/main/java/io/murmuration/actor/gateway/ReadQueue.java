@@ -7,8 +7,13 @@ import io.murmuration.actor.MachineMessage;
 import io.murmuration.core.apply.InternalQuery;
 import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.model.flow.LoadShedder;
+import io.murmuration.core.model.flow.Patience;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -29,11 +34,25 @@ final class ReadQueue {
     /** Sends to the Log, which knows whether commands are waiting. Called on any thread. */
     private final Consumer<LogMessage.ReadsYield> later;
 
-    private final LoadShedder shedder;
-    private final ArrayDeque<ReadBatch> batches = new ArrayDeque<>(2);
+    /** By rank of {@link Patience}. */
+    private final Map<Integer, Lane> lanes = new TreeMap<>();
 
-    /** How many reads are expected to run. Each turn begins with a new count. */
-    private int waiting;
+    private final Patience turns = new Patience();
+
+    /** The reads of one rank, which are judged by their own queue and their own rate. */
+    private final class Lane {
+        final LoadShedder shedder = new LoadShedder(unit);
+        final ArrayDeque<ReadBatch> batches = new ArrayDeque<>(2);
+
+        /** How many reads are expected to run. Each turn begins with a new count. */
+        int waiting;
+
+        /**
+         * Until when the newest reads run first. If callers leave at the head of the queue, it is as long as their
+         * patience, and each read would run just as its caller gives up.
+         */
+        long newestFirstUntil = now;
+    }
 
     private boolean paused;
 
@@ -44,12 +63,6 @@ final class ReadQueue {
     private volatile long servedAt;
 
     private long creditedAt;
-
-    /**
-     * Until when the newest reads run first. If callers leave at the head of the queue, it is as long as their
-     * patience, and each read would run just as its caller gives up.
-     */
-    private long newestFirstUntil;
 
     private long now;
 
@@ -67,35 +80,40 @@ final class ReadQueue {
         this.later = later;
         this.creditedAt = clock.getAsLong();
         this.servedAt = creditedAt - unit;
-        this.newestFirstUntil = creditedAt;
-        this.shedder = new LoadShedder(unit);
+    }
+
+    private Lane laneOf(PendingRead read) {
+        return lanes.computeIfAbsent(Patience.of(read.timeout()), rank -> new Lane());
     }
 
     void add(ReadBatch batch, ReadContext context) {
         now = clock.getAsLong();
         if (!paused) {
-            waiting = 0;
+            lanes.values().forEach(lane -> lane.waiting = 0);
             creditOtherWork(turn());
         }
         batch.queuedAt = now;
         if (batch.retain(this::admits)) {
-            batches.add(batch);
+            laneOf(batch.first()).batches.add(batch);
             run(context);
         }
     }
 
     /** Judges a new read, and counts it if it may wait. */
     private boolean admits(PendingRead read) {
-        boolean refused = paused && mayRefuse(read) && shedder.refuses(waiting, waitMax(read), read.timeout(), now);
-        waiting += refused ? 0 : 1;
+        Lane lane = laneOf(read);
+        boolean refused =
+                paused && mayRefuse(read) && lane.shedder.refuses(lane.waiting, waitMax(read), read.timeout(), now);
+        lane.waiting += refused ? 0 : 1;
         return !refused;
     }
 
     /** Judges a read that has waited, after those before it, and counts it if it is expected to run. */
     private boolean keeps(PendingRead read, long queuedAt, boolean others) {
+        Lane lane = laneOf(read);
         boolean abandoned = read.outcome().isAbandoned();
         if (abandoned || read.outcome().isSettled()) {
-            newestFirstUntil = abandoned && waiting == 0 ? now + 2 * unit : newestFirstUntil;
+            lane.newestFirstUntil = abandoned && lane.waiting == 0 ? now + 2 * unit : lane.newestFirstUntil;
             return false;
         }
         long waitMax = waitMax(read);
@@ -103,11 +121,11 @@ final class ReadQueue {
                 && others
                 && now - queuedAt > read.timeout() / 2
                 && mayRefuse(read)
-                && shedder.interval(now) > 0) {
-            shedder.refused(read.timeout(), now);
+                && lane.shedder.interval(now) > 0) {
+            lane.shedder.refused(read.timeout(), now);
             return false;
         }
-        waiting += shedder.fits(waiting, waitMax, now) ? 1 : 0;
+        lane.waiting += lane.shedder.fits(lane.waiting, waitMax, now) ? 1 : 0;
         return true;
     }
 
@@ -121,6 +139,7 @@ final class ReadQueue {
     }
 
     private long waitMax(PendingRead read) {
+        LoadShedder shedder = laneOf(read).shedder;
         return read.request().deadline() - now - shedder.needed(shedder.interval(now), read.timeout());
     }
 
@@ -128,7 +147,7 @@ final class ReadQueue {
         if (read.outcome().isAbandoned()) {
             return CancellationException::new;
         }
-        Duration after = shedder.retryAfter(read.timeout(), now);
+        Duration after = laneOf(read).shedder.retryAfter(read.timeout(), now);
         return () -> new NotAppliedException.Overloaded(
                 "This node gets more reads of group " + group + " than it can answer within their timeout ("
                         + read.timeout() / 1_000_000 + " ms). Retry in " + after.toMillis()
@@ -137,14 +156,15 @@ final class ReadQueue {
     }
 
     /** A read has just run. */
-    void served(long queuedAt) {
+    void served(PendingRead read, long queuedAt) {
         long before = now;
         now = clock.getAsLong();
         turnLeft -= now - before;
         servedAt = now;
         creditedAt = now;
-        waiting = Math.max(0, waiting - 1);
-        shedder.served(1, now - queuedAt, now);
+        Lane lane = laneOf(read);
+        lane.waiting = Math.max(0, lane.waiting - 1);
+        lane.shedder.served(1, now - queuedAt, now);
     }
 
     private long turn() {
@@ -167,9 +187,15 @@ final class ReadQueue {
             now = clock.getAsLong();
             creditOtherWork(unit / 2);
             turnLeft = Math.max(turnLeft, turn());
-            waiting = 0;
-            boolean others = batches.size() > 1 || batches.stream().anyMatch(batch -> batch.size() > 1);
-            batches.removeIf(batch -> !batch.retain(read -> keeps(read, batch.queuedAt, others)));
+            boolean others = lanes.values().stream()
+                            .flatMap(lane -> lane.batches.stream())
+                            .mapToInt(ReadBatch::size)
+                            .sum()
+                    > 1;
+            lanes.values().forEach(lane -> lane.waiting = 0);
+            for (Lane lane : List.copyOf(lanes.values())) {
+                lane.batches.removeIf(batch -> !batch.retain(read -> keeps(read, batch.queuedAt, others)));
+            }
             run(context);
         });
         // The Machine may wait for commands only after a slow query, which loses little by that.
@@ -179,19 +205,33 @@ final class ReadQueue {
     private void run(ReadContext context) {
         MachineActivity.Kind interrupted = machine.begin(MachineActivity.Kind.READING);
         try {
-            while (!paused && !batches.isEmpty()) {
-                // A batch that throws must never be reported as done, because the next Machine repeats its reads.
-                boolean newest = now - newestFirstUntil < 0;
-                ReadBatch next = newest ? batches.removeLast() : batches.remove();
-                paused = !next.run(context);
-                if (paused && newest) {
-                    batches.add(next);
-                } else if (paused) {
-                    batches.push(next);
-                }
+            int ranks = 0;
+            for (Map.Entry<Integer, Lane> each : lanes.entrySet()) {
+                ranks |= each.getValue().batches.isEmpty() ? 0 : 1 << each.getKey();
+            }
+            for (int rank = paused ? 0 : turns.next(ranks);
+                    !paused && ranks != 0;
+                    rank = Integer.numberOfTrailingZeros(ranks)) {
+                run(Objects.requireNonNull(lanes.get(rank)), context);
+                ranks &= ~(1 << rank);
             }
         } finally {
             machine.begin(interrupted);
+        }
+    }
+
+    private void run(Lane lane, ReadContext context) {
+        ArrayDeque<ReadBatch> batches = lane.batches;
+        while (!paused && !batches.isEmpty()) {
+            // A batch that throws must never be reported as done, because the next Machine repeats its reads.
+            boolean newest = now - lane.newestFirstUntil < 0;
+            ReadBatch next = newest ? batches.removeLast() : batches.remove();
+            paused = !next.run(context);
+            if (paused && newest) {
+                batches.add(next);
+            } else if (paused) {
+                batches.push(next);
+            }
         }
     }
 }

@@ -32,6 +32,7 @@ final class OpenCallers {
         long began;
         long ended;
         boolean query;
+        Duration timeout;
         Ending ending = Ending.UNKNOWN;
         Throwable failure;
     }
@@ -79,6 +80,7 @@ final class OpenCallers {
         Attempt attempt = new Attempt();
         attempt.began = cluster.now();
         attempt.query = query;
+        attempt.timeout = timeout;
         attempts.add(attempt);
         GroupClient client = cluster.client(node);
         CompletionStage<?> stage =
