@@ -4,9 +4,11 @@ import static io.murmuration.tool.data.Diaries.FIRST;
 import static io.murmuration.tool.data.Diaries.PAGES;
 import static io.murmuration.tool.data.Diaries.filled;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.actor.cbor.Aliases;
 import io.murmuration.actor.cbor.Migrations;
 import io.murmuration.codec.GroupCodec;
@@ -122,6 +124,68 @@ final class ReleaseVerdictsTest extends DataFiles {
         assertLines(
                 checkWithClock(new Rounding.Clock(0)),
                 "needs a step: This release reads values of the kind clocks as other values.*loses alarms = 1");
+    }
+
+    static class Tripled extends JacksonMigration {
+        @Override
+        public int currentVersion() {
+            return 2;
+        }
+
+        @Override
+        public JsonNode transform(int from, JsonNode json) {
+            return from < 2
+                    ? ((ObjectNode) json).put("pages", 3 * json.get("pages").asLong())
+                    : json;
+        }
+    }
+
+    static final class Corrected extends Tripled {
+        @Override
+        public int currentVersion() {
+            return 3;
+        }
+    }
+
+    private Application migratingWith(Class<?> migration) throws IOException {
+        return Diaries.start(
+                Diaries.first(),
+                next(),
+                Diaries.MIGRATION.replace(Diaries.Doubled.class.getName(), migration.getName()));
+    }
+
+    @Test
+    void anEditedMigrationNeedsANewVersion() throws IOException {
+        try (Application doubling = migratingWith(Diaries.Doubled.class);
+                Application edited = migratingWith(Tripled.class);
+                Application corrected = migratingWith(Corrected.class)) {
+            Path backup = filled(doubling, 0, 8).backUp(next());
+
+            assertLines(check(doubling, backup));
+            assertLines(check(edited, backup), "breaking: The migration of .* reads version 1 differently.*to 3");
+            assertLines(
+                    check(corrected, backup),
+                    "needs a step: The migration of .* goes from version 2 to 3",
+                    "needs a step: The migration of .* reads version 1 differently.*correction");
+        }
+    }
+
+    @Test
+    void aReplicaRefusesAnEditedMigrationWithoutANewVersion() throws IOException {
+        try (Application doubling = migratingWith(Diaries.Doubled.class);
+                Application edited = migratingWith(Tripled.class);
+                Application corrected = migratingWith(Corrected.class)) {
+            Path backup = filled(doubling, 0, 8).backUp(next());
+
+            assertThat(refusalsOf(doubling, backup)).isEmpty();
+            assertThat(refusalsOf(corrected, backup)).isEmpty();
+            assertThatThrownBy(() -> refusalsOf(edited, backup))
+                    .hasMessageContainingAll("would misread", "reads version 1 differently");
+        }
+    }
+
+    private static List<String> refusalsOf(Application release, Path backup) throws IOException {
+        return filled(release, 0, 8).restore(backup).shards.getFirst().schema().refusals();
     }
 
     record Note(String text) {}

@@ -115,6 +115,7 @@ public class GroupCodec implements Codec {
     private final boolean entities;
     private final boolean ofDefinition;
     private final ReplyTypes replyTypes;
+    private final MigrationSamples migrationSamples;
     private String releaseFacts = "";
     private CompletableFuture<String> decodingDigest = CompletableFuture.completedFuture("");
     private final ReleaseDigest release;
@@ -144,6 +145,7 @@ public class GroupCodec implements Codec {
         replyShape = new ReplyShape(cbor, types).hash();
         actionShape = new ReplyShape(cbor, types, types.actions()).hash() ^ fingerprints.actionShape();
         typeShapes = new TypeShapes(cbor, types, walked.classes());
+        migrationSamples = new MigrationSamples(cbor, types.classes());
         retired = new RetiredReplies(cbor, types, typeShapes.described());
         typeParts = new TypeParts(cbor, walked.classes(), types, typeShapes);
         droppable = serialization.system().settings().config().getStringList(TypeHistory.OVERRIDE);
@@ -188,6 +190,7 @@ public class GroupCodec implements Codec {
         entities = other.entities;
         ofDefinition = other.ofDefinition;
         replyTypes = other.replyTypes;
+        migrationSamples = other.migrationSamples;
         releaseFacts = other.releaseFacts;
         decodingDigest = other.decodingDigest;
         numbers = other.numbers;
@@ -219,7 +222,9 @@ public class GroupCodec implements Codec {
                 codec.warnOfFailingSnapshots(group);
             }
             if (EntityState.in(group.machine().initial()) != null) {
-                codec.releaseFacts = ReleaseFacts.of(group.machine(), codec).text();
+                ReleaseFacts facts = ReleaseFacts.of(group.machine(), codec);
+                codec.migrationSamples.addTo(facts, codec.migrationVersions().keySet());
+                codec.releaseFacts = facts.text();
                 // This begins to compute both, because the next deployment may replace the files under this process.
                 codec.decodingDigest = codec.release.ofDecoding(declarations(group.machine(), codec));
             }
@@ -551,6 +556,18 @@ public class GroupCodec implements Codec {
     @Override
     public String releaseFacts() {
         return releaseFacts;
+    }
+
+    @Override
+    public List<String> editedMigrations(String facts) {
+        return migrationSamples.changesSince(ReleaseFacts.parse(facts)).stream()
+                .filter(MigrationSamples.Change::keepsVersion)
+                .map(MigrationSamples.Change::text)
+                .toList();
+    }
+
+    public MigrationSamples migrationSamples() {
+        return migrationSamples;
     }
 
     @Override

@@ -89,7 +89,14 @@ public record ReleaseFacts(Map<String, List<String>> items) {
         /** The same for a sample with unusual values. */
         UNUSUAL_KEY,
         /** The same for each enum constant that changes the key, as the command, a space and a number. */
-        CONSTANT_KEY
+        CONSTANT_KEY,
+        /**
+         * A made-up value of an earlier version and what its migration makes of it, each after its manifest. The name
+         * is the type, the version and a number.
+         */
+        MIGRATION,
+        /** The same for further values of that version. */
+        MIGRATION_VARIANT
     }
 
     /** Describes a release. This runs its constructors and key functions on made-up values. */
@@ -170,7 +177,7 @@ public record ReleaseFacts(Map<String, List<String>> items) {
                 .toList();
     }
 
-    private void put(Topic topic, String name, @Nullable List<String> fields) {
+    void put(Topic topic, String name, @Nullable List<String> fields) {
         if (fields != null) {
             items.put(topic + " " + name, fields);
         }
@@ -245,6 +252,10 @@ public record ReleaseFacts(Map<String, List<String>> items) {
         Map<String, List<String>> kept = new TreeMap<>(items);
         String text = packed(kept);
         if (text.length() > TEXT_CHARS_MAX) {
+            about(Topic.MIGRATION_VARIANT).keySet().forEach(name -> kept.remove(Topic.MIGRATION_VARIANT + " " + name));
+            text = packed(kept);
+        }
+        if (text.length() > TEXT_CHARS_MAX) {
             Stream.of(Topic.KEY, Topic.UNUSUAL_KEY, Topic.CONSTANT_KEY)
                     .forEach(topic ->
                             about(topic).forEach((name, sample) -> kept.put(topic + " " + name, abridged(sample))));
@@ -272,9 +283,14 @@ public record ReleaseFacts(Map<String, List<String>> items) {
     public static ReleaseFacts in(@Nullable StoredSchema schema) {
         TypeFingerprint stored =
                 schema == null ? null : schema.history().adopted().get(DeclaredSchema.FACTS);
+        return parse(stored == null ? "" : stored.shape());
+    }
+
+    /** Reverses {@link #text}. */
+    static ReleaseFacts parse(String text) {
         Map<String, List<String>> items = new TreeMap<>();
-        if (stored != null) {
-            byte[] packed = Base64.getDecoder().decode(stored.shape());
+        if (!text.isEmpty()) {
+            byte[] packed = Base64.getDecoder().decode(text);
             new String(bytesOf(new InflaterInputStream(new ByteArrayInputStream(packed))), UTF_8)
                     .lines()
                     .map(line -> Stream.of(line.split("\t", -1))

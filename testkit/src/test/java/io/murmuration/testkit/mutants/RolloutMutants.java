@@ -24,6 +24,9 @@ final class RolloutMutants {
     private static List<Mutant> ofMigrations() {
         String lacked = "io.murmuration.core.log.LackedPartsTest#";
         return List.of(
+                Mutant.of("migration has one sample", SOURCE, "an edit of one branch changes stored values unnoticed")
+                        .patch("codec/MigrationSamples.java", "at < samples.size()", "at < Math.min(1, samples.size())")
+                        .caughtByUnitTest("io.murmuration.codec.MigrationSamplesTest#theMigrationOfAnEnumCounts"),
                 Mutant.of("converted command counts as new", SOURCE, "old members' own commands are refused")
                         .patch("codec/GroupCodec.java", "formOf(command.manifest())::migrates", "any -> false")
                         .caughtByUnitTest(lacked + "aMemberWithoutAMigrationLacksNothingOfItsOwnCommand"),

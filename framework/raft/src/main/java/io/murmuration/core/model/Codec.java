@@ -1,6 +1,7 @@
 package io.murmuration.core.model;
 
 import io.murmuration.core.model.hash.Digest;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -543,6 +544,17 @@ public interface Codec {
      */
     default String releaseFacts() {
         return "";
+    }
+
+    /**
+     * Finds the migrations that have kept their version, but read an earlier one differently than another release.
+     *
+     * @param facts the {@link #releaseFacts} of that release
+     * @return each problem with its remedy
+     * @since 0.6.0
+     */
+    default List<String> editedMigrations(String facts) {
+        return List.of();
     }
 
     /** Thrown when a value cannot be encoded or decoded. */

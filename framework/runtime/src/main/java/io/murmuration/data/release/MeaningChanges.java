@@ -5,6 +5,7 @@ import static io.murmuration.data.release.Verdict.STEP;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.murmuration.codec.GroupCodec;
 import io.murmuration.codec.ReleaseFacts;
 import io.murmuration.codec.ReleaseFacts.Topic;
 import io.murmuration.core.apply.leader.UnreadableValues;
@@ -32,6 +33,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -39,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the edits of a machine of entities that leave every value readable, but change what it means: those of initial
- * entities, keys, partitions, annotations, the retention of idempotency keys and the types of replies.
+ * entities, keys, partitions, annotations, migrations, the retention of idempotency keys and the types of replies.
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class MeaningChanges {
@@ -93,6 +95,7 @@ final class MeaningChanges {
         kinds.all().stream().skip(1).forEach(this::compareRecordedInitial);
         compareRetention();
         compareAnnotations();
+        compareMigrations();
         if (!sharded) {
             comparePartitions(); // The rule of a service is in the names of its shards.
         }
@@ -199,6 +202,22 @@ final class MeaningChanges {
                                 + " They decide its stored form, and running members do not compare them. Add a"
                                 + " migration, or test that each release reads what the other writes as"
                                 + " the same value."));
+    }
+
+    private void compareMigrations() {
+        if (stored == null || !(codec instanceof GroupCodec own)) {
+            return;
+        }
+        own.migrationSamples()
+                .changesSince(before)
+                .forEach(change -> report.add(change.keepsVersion() ? BREAKING : STEP, change.text()));
+        Set<String> unsampled = new TreeSet<>(stored.migrations().keySet());
+        before.about(Topic.MIGRATION).keySet().forEach(name -> unsampled.remove(name.split(" ", -1)[0]));
+        if (!unsampled.isEmpty()) {
+            report.skipped("The backup records no samples for the migration of "
+                    + Printable.of(String.join(", ", unsampled), 300)
+                    + ". Make sure that this release reads the earlier versions as before.");
+        }
     }
 
     private void comparePartitions() {

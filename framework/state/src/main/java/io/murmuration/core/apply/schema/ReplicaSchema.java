@@ -22,6 +22,7 @@ import io.murmuration.machine.internal.SchemaChange.Step;
 import io.murmuration.machine.internal.SchemaCheck;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
@@ -226,9 +227,11 @@ public final class ReplicaSchema {
     /** Why this release must not serve the state. */
     public List<String> refusals() {
         if (isStored()) {
-            return isCurrent() && dropped().isEmpty()
+            List<String> ofRelations = isCurrent() && dropped().isEmpty()
                     ? List.of()
                     : check().refusals(store.table(), !(machine.initial() instanceof EntityState<?>));
+            return Stream.concat(ofRelations.stream(), editedMigrations().stream())
+                    .toList();
         }
         try {
             kinds.requireDeclared(store.table());
@@ -239,6 +242,15 @@ public final class ReplicaSchema {
                             Stream.of(String.valueOf(undeclared.getMessage())))
                     .toList();
         }
+    }
+
+    private List<String> editedMigrations() {
+        StoredSchema stored = codec.migrationVersions().isEmpty() ? null : StoredSchema.read(store.table());
+        TypeFingerprint facts =
+                stored == null ? null : stored.history().adopted().get(DeclaredSchema.FACTS);
+        return facts == null || facts.shape().equals(codec.releaseFacts())
+                ? List.of()
+                : codec.editedMigrations(facts.shape());
     }
 
     /** The differences that explain why this release fails at an entry, although they concern no data before it. */
