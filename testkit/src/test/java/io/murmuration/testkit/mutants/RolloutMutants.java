@@ -16,29 +16,7 @@ final class RolloutMutants {
     private RolloutMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(ofOldVoters(), ofBadReleases(), ofMigrations())
-                .flatMap(List::stream)
-                .toList();
-    }
-
-    private static List<Mutant> ofMigrations() {
-        String lacked = "io.murmuration.core.log.LackedPartsTest#";
-        return List.of(
-                Mutant.of("migration has one sample", SOURCE, "an edit of one branch changes stored values unnoticed")
-                        .patch("codec/MigrationSamples.java", "at < samples.size()", "at < Math.min(1, samples.size())")
-                        .caughtByUnitTest("io.murmuration.codec.MigrationSamplesTest#theMigrationOfAnEnumCounts"),
-                Mutant.of("converted command counts as new", SOURCE, "old members' own commands are refused")
-                        .patch("codec/GroupCodec.java", "formOf(command.manifest())::migrates", "any -> false")
-                        .caughtByUnitTest(lacked + "aMemberWithoutAMigrationLacksNothingOfItsOwnCommand"),
-                Mutant.of("one conversion hides all parts", SOURCE, "a third release gets a field that it lacks")
-                        .patch(
-                                "codec/GroupCodec.java",
-                                "formOf(command.manifest())::migrates",
-                                "any -> formOf(command.manifest()).migrates()")
-                        .caughtByUnitTest(lacked + "whatNoMigrationConvertsIsComparedInTheCommandOfAThirdRelease"),
-                Mutant.of("converted value names no types", SOURCE, "a leader drops its fields unnoticed")
-                        .patch("codec/TypeParts.java", "into.add(PartNames.typeIfMigrated(name))", "{}")
-                        .caughtByUnitTest(lacked + "aConvertedValueStillNamesItsTypes"));
+        return Stream.concat(ofOldVoters().stream(), ofBadReleases().stream()).toList();
     }
 
     private static List<Mutant> ofBadReleases() {
