@@ -42,9 +42,8 @@ final class IncidentMutants {
                         .from(7),
                 Mutant.of("read served before replay", "forks", "a local read after a restart sees an old state")
                         .patch("core/apply/Machine.java", "reads.read(Math.max(index, readsFrom),", "reads.read(index,")
-                        .withFaults("LATEST_LEVEL", "CRASH", "SLOW_MAILBOX")
-                        .caughtBy("COMMIT_SURVIVES")
-                        .from(6));
+                        .caughtByUnitTest(
+                                "io.murmuration.core.apply.MachineTest#aLocalReadAfterARestartWaitsForTheReplay"));
     }
 
     static List<Mutant> groups() {

@@ -422,6 +422,17 @@ class MachineTest {
     }
 
     @Test
+    void aLocalReadAfterARestartWaitsForTheReplay() {
+        machine.serveReadsFrom(3);
+        opened();
+
+        assertThat(machine.read(0, NOBODY)).isEmpty();
+        assertThat(feed(proposed(1, 1, 1, new Till.Pay("a")))).noneMatch(Effect.Serve.class::isInstance);
+        assertThat(only(Effect.Serve.class, feed(proposed(1, 2, 1, new Till.Pay("b")))))
+                .containsExactly(new Effect.Serve(NOBODY, List.of("a", "b"), 3));
+    }
+
+    @Test
     void servesReadsOfOneSliceInTheOrderOfTheirIndices() {
         Reader second = (state, applied) -> {};
         Reader third = (state, applied) -> {};
