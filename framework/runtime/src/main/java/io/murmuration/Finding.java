@@ -252,8 +252,8 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          */
         EFFECTS_NOT_REPEATED,
         /**
-         * A leader's clock was ahead, so {@link io.murmuration.machine.Meta#time} stalls, or it is ahead of this
-         * node's.
+         * A leader's clock was ahead, so {@link io.murmuration.machine.Meta#time} stalls, or this node's clock differs
+         * from the time of its group.
          *
          * @since 0.6.0
          */

@@ -33,6 +33,10 @@ final class ManagedMutants {
                         .patch("core/apply/rows/TimerList.java", "head.dueMillis() >= millis) {", "millis >= 0) {")
                         .caughtByUnitTest(
                                 "io.murmuration.core.apply.rows.ManagedRowsTest#timersOnTheClockAreFoundFromAnyTime"),
+                Mutant.of("a leader trusts its own clock", "timers", "one wrong clock fires deadlines early")
+                        .patch("core/model/time/PeerClocks.java", "<= TOLERANCE_MILLIS ? own", ">= 0 ? own")
+                        .caughtByUnitTest(
+                                "io.murmuration.testkit.sim.scenario.WrongClockTest#aLeadersJumpMovesNoTimer"),
                 Mutant.of("a fired timer stays", "timers", "a timer fires twice")
                         .patch("core/apply/EntryApplier.java", "state.managed().timers.cancel(next.timer().key());", "")
                         .withJobs("CRASH")

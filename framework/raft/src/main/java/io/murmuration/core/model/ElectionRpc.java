@@ -9,6 +9,16 @@ public sealed interface ElectionRpc extends Rpc {
      */
     long term();
 
+    /** The sender's wall clock in milliseconds since 1970, or 0. Votes and heartbeats have it from feature level 8. */
+    default long clockMillis() {
+        return 0;
+    }
+
+    /** Returns this message with the sender's wall clock, if it is of a kind that carries one. */
+    default ElectionRpc withClock(long millis) {
+        return this;
+    }
+
     /**
      * Asks whether the receiver would vote for the sender (thesis 9.6). Changes no state on either side.
      *
@@ -42,7 +52,17 @@ public sealed interface ElectionRpc extends Rpc {
      * @param term the responder's term
      * @param granted whether the responder voted for the candidate in that term
      */
-    record VoteReply(long term, boolean granted) implements ElectionRpc {}
+    record VoteReply(long term, boolean granted, long clockMillis) implements ElectionRpc {
+        /** A response without a clock. */
+        public VoteReply(long term, boolean granted) {
+            this(term, granted, 0);
+        }
+
+        @Override
+        public VoteReply withClock(long millis) {
+            return new VoteReply(term, granted, millis);
+        }
+    }
 
     /**
      * The leader's heartbeat (§5.2). It carries no commit index; only AppendEntries does.
@@ -53,7 +73,12 @@ public sealed interface ElectionRpc extends Rpc {
      *     and its node's liveness messages replace them
      * @param slow how the leader's Machine is slow; always {@link Slowness#NONE} below feature level 8
      */
-    record Heartbeat(long term, long round, boolean doze, Slowness slow) implements ElectionRpc {
+    record Heartbeat(long term, long round, boolean doze, Slowness slow, long clockMillis) implements ElectionRpc {
+        /** A heartbeat without a clock. */
+        public Heartbeat(long term, long round, boolean doze, Slowness slow) {
+            this(term, round, doze, slow, 0);
+        }
+
         /** A heartbeat of a leader that is not slow. */
         public Heartbeat(long term, long round, boolean doze) {
             this(term, round, doze, Slowness.NONE);
@@ -62,6 +87,11 @@ public sealed interface ElectionRpc extends Rpc {
         /** A heartbeat of a group that is not quiescent. */
         public Heartbeat(long term, long round) {
             this(term, round, false);
+        }
+
+        @Override
+        public Heartbeat withClock(long millis) {
+            return new Heartbeat(term, round, doze, slow, millis);
         }
     }
 
@@ -88,7 +118,14 @@ public sealed interface ElectionRpc extends Rpc {
      * @param dozes whether the responder is quiescent, and so treats messages from the leader's node as heartbeats
      */
     record HeartbeatReply(
-            long term, long round, EntryId last, long applied, boolean healthy, int priority, boolean dozes)
+            long term,
+            long round,
+            EntryId last,
+            long applied,
+            boolean healthy,
+            int priority,
+            boolean dozes,
+            long clockMillis)
             implements ElectionRpc {
         /** The priority of a node that should lead only if no other can. It is sent from feature level 8. */
         public static final int UNFIT = -1;
@@ -104,6 +141,17 @@ public sealed interface ElectionRpc extends Rpc {
         /** A response from a replica that is not quiescent. */
         public HeartbeatReply(long term, long round, EntryId last, long applied, boolean healthy, int priority) {
             this(term, round, last, applied, healthy, priority, false);
+        }
+
+        /** A response without a clock. */
+        public HeartbeatReply(
+                long term, long round, EntryId last, long applied, boolean healthy, int priority, boolean dozes) {
+            this(term, round, last, applied, healthy, priority, dozes, 0);
+        }
+
+        @Override
+        public HeartbeatReply withClock(long millis) {
+            return new HeartbeatReply(term, round, last, applied, healthy, priority, dozes, millis);
         }
     }
 

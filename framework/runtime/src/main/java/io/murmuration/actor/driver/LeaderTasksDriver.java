@@ -23,6 +23,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.model.time.PeerClocks;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,9 @@ final class LeaderTasksDriver implements LeaderPort {
     private final EntityScanDriver scan;
     private long reportAt = Deadline.NEVER;
     private long unreported;
+
+    /** The time of the log, as last given to {@link PeerClocks}. */
+    private long sharedMillis;
 
     /** When each recent headline may be logged again. */
     private final Map<String, Long> warnAt = new HashMap<>();
@@ -115,7 +119,7 @@ final class LeaderTasksDriver implements LeaderPort {
                     "This replica is waiting for another member's snapshot. Ask another node."));
             return;
         }
-        long millis = host.millis();
+        long millis = agreedMillis();
         ManagedTables tables = core.appliedState().managed();
         answer.complete(new MachineMessage.Pending(
                 core.applied().index(),
@@ -147,8 +151,13 @@ final class LeaderTasksDriver implements LeaderPort {
     }
 
     void step() {
+        long logged = core.time().clockMillis();
+        if (Math.abs(logged - sharedMillis) > PeerClocks.TOLERANCE_MILLIS) {
+            sharedMillis = logged;
+            host.clocks().applied(replica.group(), logged);
+        }
         if (tasks.isNeeded()) {
-            tasks.step(host.nanos(), host.millis());
+            tasks.step(host.nanos(), agreedMillis());
             timer.ensure(tasks.wakeAt());
         }
         if (effects != null) {
@@ -158,6 +167,8 @@ final class LeaderTasksDriver implements LeaderPort {
 
     void stop() {
         tasks.stop();
+        host.clocks().stopped(replica.group());
+        sharedMillis = 0;
         if (effects != null) {
             effects.close();
         }
@@ -172,7 +183,16 @@ final class LeaderTasksDriver implements LeaderPort {
     }
 
     ManagedView view() {
-        return tasks.view(host.nanos(), host.millis());
+        long own = host.millis();
+        long now = host.nanos();
+        long agreed = host.clocks()
+                .agreed(replica.group(), core.members(), replica.self().node(), own, now);
+        return tasks.view(now, agreed).withClockError(Math.abs(own - agreed));
+    }
+
+    /** The time with which Log would stamp an entry now. */
+    private long agreedMillis() {
+        return replica.agreedMillis(host, core.members(), host.nanos());
     }
 
     @Override

@@ -288,6 +288,6 @@ public final class LogDriver {
     }
 
     private Moment moment(long now) {
-        return new Moment(now, host.millis());
+        return new Moment(now, replica.agreedMillis(host, core.members().inForce(), now));
     }
 }

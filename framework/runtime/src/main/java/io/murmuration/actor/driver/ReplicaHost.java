@@ -7,11 +7,17 @@ import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StoreMessage;
+import io.murmuration.core.model.time.PeerClocks;
 
 /** Connects a driver to the other actors of its replica. Messages from one actor to another stay in order. */
 public interface ReplicaHost extends DriverHost {
     /** The wall clock. */
     long millis();
+
+    /** What this node has heard of the wall clocks of others. By default it remembers nothing. */
+    default PeerClocks clocks() {
+        return new PeerClocks();
+    }
 
     /** See {@link StartMode#placed}. */
     default boolean isPlaced() {

@@ -33,6 +33,11 @@ public record ReplicaId(String group, UUID id, Peer self) {
                 .forEach(node -> host.send(Endpoint.MACHINE, node, wire));
     }
 
+    /** The wall-clock time that the voters agree on. */
+    long agreedMillis(ReplicaHost host, Members members, long now) {
+        return host.clocks().agreed(group, members, self.node(), host.millis(), now);
+    }
+
     /** The start of the prefix of a log line. */
     String label() {
         return group + "/" + self.node();

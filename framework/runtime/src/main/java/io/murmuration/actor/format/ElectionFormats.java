@@ -30,9 +30,12 @@ final class ElectionFormats {
                 Format.first("pv", PreVote.class, ElectionFormats::write, ElectionFormats::preVote),
                 Format.first("pr", PreVoteReply.class, ElectionFormats::write, ElectionFormats::preVoteReply),
                 Format.first("rv", RequestVote.class, ElectionFormats::write, ElectionFormats::requestVote),
-                Format.first("vr", VoteReply.class, ElectionFormats::write, ElectionFormats::voteReply),
-                new Format<>("hb", 2, Heartbeat.class, ElectionFormats::write, ElectionFormats::heartbeat),
-                new Format<>("hr", 3, HeartbeatReply.class, ElectionFormats::write, ElectionFormats::heartbeatReply),
+                Format.first("vr", VoteReply.class, ElectionFormats::write, ElectionFormats::voteReply)
+                        .withNextVersionIf(ElectionFormats::hasClock),
+                new Format<>("hb", 2, Heartbeat.class, ElectionFormats::write, ElectionFormats::heartbeat)
+                        .withNextVersionIf(ElectionFormats::hasClock),
+                new Format<>("hr", 3, HeartbeatReply.class, ElectionFormats::write, ElectionFormats::heartbeatReply)
+                        .withNextVersionIf(ElectionFormats::hasClock),
                 new Format<>(
                         "cn",
                         2,
@@ -84,16 +87,32 @@ final class ElectionFormats {
     private static void write(BinaryOutput out, VoteReply message) {
         out.number(message.term());
         out.flag(message.granted());
+        writeClock(out, message);
     }
 
     private static VoteReply voteReply(BinaryInput in) {
-        return new VoteReply(in.number(), in.flag());
+        return new VoteReply(in.number(), in.flag(), clock(in, 2));
+    }
+
+    private static boolean hasClock(ElectionRpc message) {
+        return message.clockMillis() != 0;
+    }
+
+    private static void writeClock(BinaryOutput out, ElectionRpc message) {
+        if (hasClock(message)) {
+            out.number(message.clockMillis());
+        }
+    }
+
+    private static long clock(BinaryInput in, int fromVersion) {
+        return in.version() >= fromVersion ? in.number() : 0;
     }
 
     private static void write(BinaryOutput out, Heartbeat message) {
         out.number(message.term());
         out.number(message.round());
         out.octet(SLOWNESSES.indexOf(message.slow()) << 1 | (message.doze() ? 1 : 0));
+        writeClock(out, message);
     }
 
     private static Heartbeat heartbeat(BinaryInput in) {
@@ -103,7 +122,7 @@ final class ElectionFormats {
         if (bits >> 1 >= SLOWNESSES.size()) {
             throw new MalformedException("A heartbeat has the unknown flags " + bits);
         }
-        return new Heartbeat(term, round, (bits & 1) == 1, SLOWNESSES.get(bits >> 1));
+        return new Heartbeat(term, round, (bits & 1) == 1, SLOWNESSES.get(bits >> 1), clock(in, 3));
     }
 
     private static void write(BinaryOutput out, HeartbeatReply message) {
@@ -114,6 +133,7 @@ final class ElectionFormats {
         out.flag(message.healthy());
         out.octet(message.priority());
         out.flag(message.dozes());
+        writeClock(out, message);
     }
 
     private static HeartbeatReply heartbeatReply(BinaryInput in) {
@@ -124,7 +144,8 @@ final class ElectionFormats {
                 in.number(),
                 in.flag(),
                 (byte) in.octet(),
-                in.flag());
+                in.flag(),
+                clock(in, 4));
     }
 
     private static void write(BinaryOutput out, CampaignNow message) {

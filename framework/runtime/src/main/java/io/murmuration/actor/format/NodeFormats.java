@@ -38,7 +38,7 @@ final class NodeFormats {
     private static void write(BinaryOutput out, Beat beat) {
         Format<? extends Rpc> format = WireSerializer.FORMATS.of(beat.message());
         out.repeated(format.manifest());
-        out.octet(format.version());
+        out.octet(format.versionFor(beat.message()));
         out.text(beat.name());
         out.uuid(beat.group());
         out.uuid(beat.incarnation());

@@ -140,7 +140,8 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                 NodeMemoryBudget.of(actor.getSystem()),
                 context.routes(),
                 context.recorder(),
-                lifecycle.isPlaced());
+                lifecycle.isPlaced(),
+                NodeLinkWindows.of(actor.getSystem()).clocks());
         context.recorder().replicaStarts(id.id());
         Members founded = Objects.requireNonNull(lifecycle.driver()).journal().founded();
         SnapshotCoder coder =

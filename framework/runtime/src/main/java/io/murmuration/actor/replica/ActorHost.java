@@ -16,6 +16,7 @@ import io.murmuration.actor.driver.ReplicaHost;
 import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.transport.OutboundRoutes;
+import io.murmuration.core.model.time.PeerClocks;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -33,6 +34,7 @@ final class ActorHost implements ReplicaHost {
     private final ReplicaRefs refs;
     private final GroupRecorder recorder;
     private final boolean placed;
+    private final PeerClocks clocks;
     private final Supplier<Logger> log;
     private final LongSupplier clock;
     private final Consumer<Duration> timer;
@@ -49,6 +51,7 @@ final class ActorHost implements ReplicaHost {
         this.refs = refs;
         this.recorder = context.recorder();
         this.placed = context.placed();
+        this.clocks = context.clocks();
         this.log = log;
         this.clock = clock;
         this.timer = timer;
@@ -62,6 +65,11 @@ final class ActorHost implements ReplicaHost {
     @Override
     public long millis() {
         return System.currentTimeMillis();
+    }
+
+    @Override
+    public PeerClocks clocks() {
+        return clocks;
     }
 
     @Override

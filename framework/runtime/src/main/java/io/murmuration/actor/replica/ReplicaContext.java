@@ -7,6 +7,7 @@ import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.time.PeerClocks;
 import java.util.UUID;
 
 /**
@@ -25,7 +26,8 @@ public record ReplicaContext(
         EvictionShares memory,
         OutboundRoutes routes,
         GroupRecorder recorder,
-        boolean placed) {
+        boolean placed,
+        PeerClocks clocks) {
     /** For a replica without metrics. */
     public ReplicaContext(
             String group,
@@ -35,7 +37,7 @@ public record ReplicaContext(
             Recovered recovered,
             EvictionShares memory,
             OutboundRoutes routes) {
-        this(group, id, self, settings, recovered, memory, routes, GroupRecorder.disabled(), false);
+        this(group, id, self, settings, recovered, memory, routes, GroupRecorder.disabled(), false, new PeerClocks());
     }
 
     public ReplicaId replica() {
@@ -44,6 +46,6 @@ public record ReplicaContext(
 
     /** Returns a copy with other journal content. */
     public ReplicaContext with(Recovered other) {
-        return new ReplicaContext(group, id, self, settings, other, memory, routes, recorder, placed);
+        return new ReplicaContext(group, id, self, settings, other, memory, routes, recorder, placed, clocks);
     }
 }

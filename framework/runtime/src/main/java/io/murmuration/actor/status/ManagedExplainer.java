@@ -334,10 +334,10 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
     }
 
     private String clocksDiffer() {
-        return "The time of the latest entry is " + days(view.clocks().leadMillis())
-                + " ahead of this node's clock. Check the clocks of this node and of the leader, " + leader
-                + ", and correct the wrong one. While a leader's clock is ahead, folds see a wrong Meta#clock, and"
-                + " timers with a wall-clock time fire early.";
+        return "This node's clock differs by " + days(view.clocks().leadMillis())
+                + " from the time of its group, whose leader is " + leader + ". Check the clocks of all members, and"
+                + " correct the wrong ones. Unless most voters outvote those, folds see a wrong Meta#clock, and"
+                + " timers with a wall-clock time fire early or late.";
     }
 
     private String clockWasAhead() {
@@ -352,9 +352,9 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
     private String tooLate() {
         return "Timers whose wall-clock time is over seven days past do not fire. The earliest is late by "
                 + days(view.overdueMillis())
-                + ". The clock of the leader, " + leader + ", shows "
+                + ". The time on the leader, " + leader + ", is "
                 + Instant.ofEpochMilli(view.clocks().tooLateAtMillis()).truncatedTo(ChronoUnit.SECONDS)
-                + ". If that is wrong, correct it, and the remaining ones fire at their times."
+                + ". If that is wrong, correct the clocks, and the remaining ones fire at their times."
                 + " If it is right, run "
                 + Remedy.release(HeldWork.TIMERS.word()) + ", or for all shards of a service name that instead.";
     }

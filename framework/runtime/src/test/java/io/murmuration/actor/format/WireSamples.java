@@ -240,6 +240,12 @@ public final class WireSamples {
         bodies.put(
                 "HeartbeatReply catching up",
                 new ElectionRpc.HeartbeatReply(4, 1000, last, 16, true, ElectionRpc.HeartbeatReply.CATCHING_UP));
+        long clock = 1_800_000_000_000L;
+        bodies.put("VoteReply with a clock", new ElectionRpc.VoteReply(4, true, clock));
+        bodies.put("Heartbeat with a clock", new ElectionRpc.Heartbeat(4, 1000).withClock(clock));
+        bodies.put(
+                "HeartbeatReply with a clock",
+                new ElectionRpc.HeartbeatReply(4, 1000, last, 16, true, 0, false, clock));
         bodies.put("CampaignNow", new ElectionRpc.CampaignNow(4, 1000));
         bodies.put("AppendEntries of every payload", new LogRpc.AppendEntries(3, 9, last, baseEntries(), 15));
         bodies.put("AppendEntries of level 3", new LogRpc.AppendEntries(3, 9, last, managedEntries(), 15));
@@ -376,6 +382,12 @@ public final class WireSamples {
                                 GATEWAY_ID,
                                 N2.incarnation(),
                                 new ElectionRpc.HeartbeatReply(4, 1, new EntryId(2, 1), 1, true, 7)))));
+        bodies.put(
+                "Beats with and without a clock",
+                new NodeRpc.Beats(List.of(
+                        new NodeRpc.Beat(
+                                "bank", GROUP, N1.incarnation(), new ElectionRpc.Heartbeat(3, 1).withClock(LARGE)),
+                        new NodeRpc.Beat("counter", GATEWAY_ID, N1.incarnation(), new ElectionRpc.Heartbeat(3, 1)))));
         bodies.put(
                 "Bundle of two groups",
                 new NodeRpc.Bundle(List.of(

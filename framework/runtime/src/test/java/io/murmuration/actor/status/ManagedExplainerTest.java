@@ -116,7 +116,7 @@ final class ManagedExplainerTest {
     void reportsALeadersClockWhileItIsStillAhead() {
         clocks = new ManagedView.Clocks(0, 0, 365 * 24 * HOUR);
 
-        assertThat(only(Kind.CLOCK_WAS_AHEAD)).contains("365 days ahead of this node's clock", "fire early");
+        assertThat(only(Kind.CLOCK_WAS_AHEAD)).contains("This node's clock differs by 365 days", "fire early");
     }
 
     @Test

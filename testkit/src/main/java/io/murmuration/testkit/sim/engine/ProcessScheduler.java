@@ -25,7 +25,7 @@ public final class ProcessScheduler implements Scheduler {
 
     @Override
     public long millis() {
-        return first.millis();
+        return first.wallMillis();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.driver.ReplicaHost;
+import io.murmuration.core.model.time.PeerClocks;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
@@ -30,7 +31,12 @@ class SimActor implements ReplicaHost {
 
     @Override
     public long millis() {
-        return node.millis();
+        return node.wallMillis();
+    }
+
+    @Override
+    public PeerClocks clocks() {
+        return node.host().linkWindows().clocks();
     }
 
     @Override

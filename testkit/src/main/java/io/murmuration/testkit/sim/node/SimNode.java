@@ -605,7 +605,17 @@ public final class SimNode {
         return clock().nanos(environment.now() + environment.worked());
     }
 
+    /** The time with which this replica would stamp an entry. */
     public long millis() {
+        Machine<?> machine = machine();
+        return machine == null
+                ? wallMillis()
+                : host().linkWindows()
+                        .clocks()
+                        .agreed(group().name(), machine.members(), name(), wallMillis(), nanos());
+    }
+
+    public long wallMillis() {
         return clock().millis(environment.now());
     }
 

@@ -265,7 +265,10 @@ final class FaultInjector {
         node.clock().drift(ppm, engine.now());
     }
 
-    /** A third of the jumps that can meet a timer with a wall-clock time are of up to a year. */
+    /**
+     * A third of the jumps that can meet a timer with a wall-clock time are of up to a year. Half of all jumps move
+     * every clock, because a group outvotes a single one.
+     */
     private void jump(SimNode node, long drawn) {
         Machine<?> machine = node.machine();
         boolean far = drawn % 3 == 0
@@ -274,7 +277,9 @@ final class FaultInjector {
                 && machine.appliedState().managed().timers.count() > 0
                 && node.managed().timers().stream().anyMatch(ManagedState.Timer::isOnClock);
         long millis = far ? drawn * 365 * 24 : drawn;
-        engine.trace("the wall clock of " + node.name() + " jumps by " + millis + " ms");
-        node.clock().jump(millis);
+        for (SimNode each : drawn % 2 == 0 ? simulation.nodes() : List.of(node)) {
+            engine.trace("the wall clock of " + each.name() + " jumps by " + millis + " ms");
+            each.clock().jump(millis);
+        }
     }
 }

@@ -58,7 +58,7 @@ final class SecondArchive implements Closeable {
         this.first = first;
         Path own = Files.createDirectory(root.resolve("second"));
         this.second = new ArchiverProcess(
-                simulation, layout, own, simulation.twin().first().millis(), counts);
+                simulation, layout, own, simulation.twin().first().wallMillis(), counts);
     }
 
     /** Runs the simulation with both archivers. */

@@ -85,7 +85,7 @@ public final class ServiceArchive {
                 shards.stream().map(simulation.service()::groupName).toList(),
                 alone ? null : simulation.service().placementGroup());
         long skewMillis = random.pick(List.of(0L, 1L, 1L, 4L)) * simulation.timeout() / FaultProfile.MILLI;
-        long startMillis = simulation.twin().first().millis() + random.between(-skewMillis, skewMillis);
+        long startMillis = simulation.twin().first().wallMillis() + random.between(-skewMillis, skewMillis);
         this.archiver = new ArchiverProcess(simulation, layout, root, startMillis, counts);
         boolean two = !scarce && engine.random("second archive").chance(0.25);
         this.second = two ? new SecondArchive(simulation, layout, root, archiver, counts) : null;

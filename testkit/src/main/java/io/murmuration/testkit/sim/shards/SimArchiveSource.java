@@ -82,7 +82,7 @@ final class SimArchiveSource implements ArchiveSource {
                 failures.add(process.name() + " does not answer.");
                 continue;
             }
-            clock = Math.max(clock, process.first().millis());
+            clock = Math.max(clock, process.first().wallMillis());
             for (SimNode node : process.host.nodes()) {
                 String group = node.group().name();
                 if (groups.contains(group) && process.groups().replica(group) != null) {
@@ -189,7 +189,7 @@ final class SimArchiveSource implements ArchiveSource {
         }
         SnapshotId id = new SnapshotId(new Peer(node.name(), group), head.last().index(), bytes.checksum());
         return BackupFormat.write(
-                node.group().name(), group, new Held(id, head.last(), bytes.size()), bytes, node.millis());
+                node.group().name(), group, new Held(id, head.last(), bytes.size()), bytes, node.wallMillis());
     }
 
     private <T> T ask(Replica replica, Function<GatewayReplica<?>, CompletionStage<T>> request) throws Unavailable {

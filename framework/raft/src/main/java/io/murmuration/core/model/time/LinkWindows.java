@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The {@link LinkWindow}s, {@link WaitingLine}s, {@link CatchUps} and {@link Fitness} that the groups of one node
- * share. It belongs to flow control, but released signatures name it in this package. Thread-safe.
+ * The {@link LinkWindow}s, {@link WaitingLine}s, {@link CatchUps}, {@link Fitness} and {@link PeerClocks} that the
+ * groups of one node share. It belongs to flow control, but released signatures name it in this package. Thread-safe.
  */
 public final class LinkWindows {
     private final Map<String, LinkWindow> entries = new HashMap<>();
@@ -16,6 +16,7 @@ public final class LinkWindows {
     private final WaitingLine applying = new WaitingLine();
     private final CatchUps catchUps = new CatchUps();
     private final Fitness fitness = new Fitness();
+    private final PeerClocks clocks = new PeerClocks();
     private final int pieceBytesMax;
 
     /** Only the size of a message limits a piece. */
@@ -49,6 +50,10 @@ public final class LinkWindows {
 
     public Fitness fitness() {
         return fitness;
+    }
+
+    public PeerClocks clocks() {
+        return clocks;
     }
 
     /** The window of the entries that this node sends to another. */

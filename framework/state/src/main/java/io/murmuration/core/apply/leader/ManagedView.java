@@ -81,11 +81,39 @@ public record ManagedView(
      * @param aheadMillis by how much the log's time is ahead of both the clock of its last entry and that of this node
      * @param tooLateAtMillis the time, if timers with a wall-clock time wait because they are implausibly late;
      *     otherwise 0
-     * @param leadMillis by how much the clock of the last entry is ahead of this node's. The age of an entry only
-     *     lessens that, so one of the two clocks is or was wrong by at least as much
+     * @param leadMillis by how much this node's clock differs from the time that the voters agree on, or is behind the
+     *     last entry. The age of an entry only lessens that, so a clock is or was wrong by at least as much
      */
     public record Clocks(long aheadMillis, long tooLateAtMillis, long leadMillis) {
         public static final Clocks FINE = new Clocks(0, 0, 0);
+    }
+
+    /** Adds the difference between this node's clock and the agreed time at which the view was taken. */
+    public ManagedView withClockError(long millis) {
+        Clocks found = new Clocks(clocks.aheadMillis, clocks.tooLateAtMillis, Math.max(clocks.leadMillis, millis));
+        return new ManagedView(
+                version,
+                supportedVersion,
+                featureLevel,
+                timers,
+                overdueMillis,
+                fired,
+                effects,
+                effectBytes,
+                oldestEffectMillis,
+                delivering,
+                keys,
+                keyBytes,
+                oldestKeyMillis,
+                exceptions,
+                emits,
+                rejectsOnException,
+                waits,
+                blocked,
+                keyLimit,
+                setting,
+                stored,
+                found);
     }
 
     /** {@return what this node does not start} */
