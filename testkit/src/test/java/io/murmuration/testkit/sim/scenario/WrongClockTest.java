@@ -11,6 +11,7 @@ import io.murmuration.testkit.sim.scenario.MixedReleases.Release;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,9 +47,16 @@ final class WrongClockTest {
     private final SimNode wrong = followers.getFirst();
     private final SimNode right = followers.getLast();
 
+    @Test
+    void aLeadersJumpMovesNoTimer() {
+        leader.clock().jump(YEAR);
+
+        assertFiresOnTime();
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {YEAR, HOUR, -YEAR})
-    void aLeadersJumpMovesNoTimer(long error) {
+    @ValueSource(longs = {HOUR, -YEAR})
+    void neitherDoesASmallerOrBackwardJump(long error) {
         leader.clock().jump(error);
 
         assertFiresOnTime();
