@@ -22,10 +22,10 @@ final class StallMutants {
                         .patch(TRANSFER, "state.markUnfit(state, \"its log stayed full\", now);", "")
                         .caughtByUnitTest(FULL_LOG + "leadersWhoseLogsAreAllFullGiveWayRarely"),
                 Mutant.of("costly folds keep their leader", "stalls", "one slow node refuses most commands")
-                        .patch(TRANSFER, "leaveCostlyFolds(costly.intervalNanos(), now);", "")
-                        .caughtByUnitTest(SLOW + "aLeaderThatHasBecomeSlowGivesWay"),
+                        .patch(TRANSFER, "trySuccessor(slow, now);", "")
+                        .caughtByUnitTest(SLOW + "aLeaderThatHasAlwaysBeenSlowGivesWay"),
                 Mutant.of("costly work passes the leadership on", "stalls", "the leadership never settles")
-                        .patch(TRANSFER, "state.trial.isFutile(now) || ", "")
+                        .patch("core/election/SuccessorTrial.java", "if (holds(futileUntil, now)) {", "if (false) {")
                         .caughtByUnitTest(SLOW + "workThatIsSlowEverywhereMakesEachNodeGiveWayAtMostOnce"),
                 Mutant.of("stalled disk not detected", "stalls", "a leader that cannot write stays leader")
                         .patch(DETECTOR, "return disk.lasts(STALL_TIMEOUTS, now);", "return false;")

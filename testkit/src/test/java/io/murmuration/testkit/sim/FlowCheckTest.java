@@ -45,6 +45,13 @@ final class FlowCheckTest {
 
     @Test
     @Tag("slow")
+    void aSlowLeaderCostsNoMoreThanAStoppedOne() {
+        assertThat(run("SICK_MEMBER", LongStream.of(48, 49, 56).parallel()))
+                .containsKeys("SLOW_LINK of a leader", "SLOW_DISK of a leader", "SLOW_FOLD of a leader");
+    }
+
+    @Test
+    @Tag("slow")
     void noRefusalOutlastsAnyPeakInAnyShape() {
         assertThat(run("PASSING_PEAK", LongStream.range(0, 3 * 36).parallel()))
                 .hasSize(22)

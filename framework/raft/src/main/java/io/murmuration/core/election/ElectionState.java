@@ -126,8 +126,12 @@ final class ElectionState {
 
     /** Takes what a leader, which may be this node, says in a heartbeat. */
     void leaderSaid(Peer leader, Slowness slow, long now) {
+        if (slow == Slowness.NONE) {
+            return;
+        }
+        trial.leaderIsSlow(now);
         SlowLeaders kind = slow == Slowness.LONG_STEP ? longSteps : slowFolds;
-        if (slow != Slowness.NONE && kind.add(leader, members, timeout, now)) {
+        if (slow != Slowness.SLOW_ANSWERS && kind.add(leader, members, timeout, now)) {
             fitness.withdraw(kind);
         }
     }
@@ -218,7 +222,7 @@ final class ElectionState {
     }
 
     void probeHealth(long now) {
-        if (trial.fails(term(), stalls.commit(), now)) {
+        if (trial.acquits(term(), stalls.commit(), now)) {
             fitness.withdraw(trial);
         }
         if (stalledAsLeader) {

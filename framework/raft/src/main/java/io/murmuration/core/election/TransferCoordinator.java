@@ -3,6 +3,7 @@ package io.murmuration.core.election;
 import io.murmuration.core.election.VoterStatus.Standing;
 import io.murmuration.core.model.ElectionRpc.CampaignNow;
 import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
+import io.murmuration.core.model.ElectionRpc.Slowness;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Fitness;
@@ -69,6 +70,9 @@ final class TransferCoordinator {
     private long tellAt;
     private long checkAt;
 
+    /** Until when Log's last report of slow answers holds. */
+    private long slowUntil;
+
     /**
      * @param voters returns the other voters that were heard within T of a given time
      * @param lease is given up when the successor is told to campaign
@@ -79,6 +83,7 @@ final class TransferCoordinator {
         this.lease = lease;
         this.lag = new AppliedLag(state, now);
         this.checkAt = now;
+        this.slowUntil = now;
         this.electedAt = now;
         this.retryAt = now;
         this.inherited = state.stalls.last().index();
@@ -164,6 +169,12 @@ final class TransferCoordinator {
                 .orElse(null);
     }
 
+    /** What this leader says about itself in heartbeats. */
+    Slowness slowness(long now) {
+        Slowness machine = state.stalls.slowness(now);
+        return machine == Slowness.NONE && now - slowUntil < 0 ? Slowness.SLOW_ANSWERS : machine;
+    }
+
     /** Whether no transfer is in progress or pending. */
     boolean isIdle(long now) {
         return successor == null && early == null && !leaving && successorOfYielding(now) == null;
@@ -179,8 +190,8 @@ final class TransferCoordinator {
             yielding = known.voters();
         } else if (step instanceof HandOverStep.LogStaysFull) {
             leaveFullLog(now);
-        } else if (step instanceof HandOverStep.FoldsStayCostly costly) {
-            leaveCostlyFolds(costly.intervalNanos(), now);
+        } else if (step instanceof HandOverStep.AnswersSlowly slow) {
+            trySuccessor(slow, now);
         } else if (step instanceof HandOverStep.GivenUp && successor != null) {
             failed();
         }
@@ -363,17 +374,24 @@ final class TransferCoordinator {
         }
     }
 
-    /** A node whose own timers are late is short of CPU, which says nothing about its folds. */
-    private void leaveCostlyFolds(long interval, long now) {
-        if (state.trial.isFutile(now) || state.slowFolds.isGroupsWork(now) || state.allowance > 0) {
+    /** A node whose own timers are late is short of CPU, which may pass, or be the same on the others. */
+    private void trySuccessor(HandOverStep.AnswersSlowly report, long now) {
+        slowUntil = now + StallDetector.STALL_TIMEOUTS * state.timeout;
+        if (!state.trial.isDue(report, now) || state.slowFolds.isGroupsWork(now) || state.allowance > 0) {
             return;
         }
         Peer fit = fitVoter(now);
         if (fit != null && successor == null && now - retryAt >= 0) {
-            state.warn("This node refuses commands, and its folds take far longer than they used to. Check its CPU and"
-                    + " disk, and whether the commands have changed. " + whoTakesOver(fit));
-            state.markUnfit(state.trial, "its folds became slow", now);
-            state.trial.begin(state.term(), state.stalls.commit(), interval, now);
+            state.warn("This leader has answered slowly for " + report.slowNanos() / 1_000_000 + " ms, so another voter"
+                    + " is tried. If that one does better, check this node's CPU, disk and network. If not, the cause"
+                    + " is the load. " + whoTakesOver(fit));
+            state.markUnfit(state.trial, "it answered slowly", now);
+            state.trial.begin(
+                    state.term(),
+                    state.stalls.commit(),
+                    report,
+                    state.members.voters().size(),
+                    now);
             giveWay(fit, now);
         }
     }

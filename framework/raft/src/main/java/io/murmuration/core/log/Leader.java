@@ -81,6 +81,7 @@ final class Leader {
     private final PendingDryRun dryRun = new PendingDryRun();
     private final BatchGate gate;
     private final DeadlineCheck deadlines;
+    private final SlowAnswers answers;
     /** A reading of both clocks, from which configuration entries get their timestamps. */
     private List<Peer> yielding = List.of();
 
@@ -109,7 +110,7 @@ final class Leader {
         this.term = term;
         this.noOp = state.tail().lastIndex() + 1;
         this.deadlines = new DeadlineCheck(state, proposals);
-        state.foldCost().leads(noOp, at.nanos());
+        this.answers = new SlowAnswers(state.settings().timeoutNanos(), noOp, at.nanos());
         this.epoch = Epoch.begin(state.self(), term, state.tail().last(), at.nanos(), at.millis());
         this.replication = new Replication(state, epoch, at.nanos());
         this.settings = new SettingsCheck(state, term);
@@ -531,9 +532,10 @@ final class Leader {
 
     /** The Machine has applied more entries, and has spent this time on folds. */
     void folded(long busyNanos, long now) {
-        long interval = state.foldCost().applied(state.applied(), busyNanos, deadlines.sinceRefusal(now), now);
-        if (interval > 0) {
-            state.emit(new Effect.HandOver(term, new HandOverStep.FoldsStayCostly(interval)));
+        long waited = proposals.waitedNanos(QueuedMessage.Kind.CALLER, now);
+        HandOverStep slow = answers.applied(state.applied(), waited, gate.latency(), deadlines.sinceRefusal(now), now);
+        if (slow != null) {
+            state.emit(new Effect.HandOver(term, slow));
         }
         if (gate.folded(busyNanos, now)) {
             flush(now);

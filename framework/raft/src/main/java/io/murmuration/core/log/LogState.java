@@ -32,7 +32,6 @@ final class LogState {
     private final ApplyTurn applyTurn = new ApplyTurn(this);
     private final CompactedPrefix prefix;
     private final FoldedEntries folded;
-    private final FoldCost foldCost;
     private final Members founded;
     private final long replaysUntil;
     private Set<String> announcement;
@@ -63,7 +62,6 @@ final class LogState {
     LogState(Peer self, LogSettings settings, Recovered recovered) {
         this.self = self;
         this.settings = settings;
-        this.foldCost = new FoldCost(settings.timeoutNanos());
         this.tail = new LogTail(recovered.base(), recovered.evicted(), recovered.entries(), settings.recentBytes());
         this.durability = new DurabilityTracker(tail.last());
         this.members = new ConfigurationHistory(
@@ -120,10 +118,6 @@ final class LogState {
 
     DiskPressure disk() {
         return disk;
-    }
-
-    FoldCost foldCost() {
-        return foldCost;
     }
 
     LogLimits limits() {

@@ -71,7 +71,7 @@ public sealed interface ElectionRpc extends Rpc {
      * @param round the number of the heartbeat round within this term
      * @param doze whether the group is idle and the leader wants to become quiescent: it then sends heartbeats rarely,
      *     and its node's liveness messages replace them
-     * @param slow how the leader's Machine is slow; always {@link Slowness#NONE} below feature level 8
+     * @param slow how the leader is slow; always {@link Slowness#NONE} below feature level 8
      */
     record Heartbeat(long term, long round, boolean doze, Slowness slow, long clockMillis) implements ElectionRpc {
         /** A heartbeat without a clock. */
@@ -101,7 +101,9 @@ public sealed interface ElectionRpc extends Rpc {
         /** One fold or query takes long. */
         LONG_STEP,
         /** Several folds in a row are slow. */
-        SLOW_FOLDS
+        SLOW_FOLDS,
+        /** Callers wait long or are refused, whatever the cause. */
+        SLOW_ANSWERS
     }
 
     /**

@@ -68,11 +68,13 @@ public sealed interface HandOverStep {
     record LogStaysFull() implements HandOverStep {}
 
     /**
-     * From Log, and repeated while it holds: it has long refused callers while its folds cost far more than usual.
+     * From Log, and repeated while it holds: every command has taken a good part of the election timeout.
      *
-     * @param intervalNanos the time between two applied entries meanwhile
+     * @param slowNanos for how long that has been so
+     * @param failingNanos for how long callers have been refused, or each entry has taken an election timeout; or 0
+     * @param intervalNanos the recent time between two applied entries
      */
-    record FoldsStayCostly(long intervalNanos) implements HandOverStep {}
+    record AnswersSlowly(long slowNanos, long failingNanos, long intervalNanos) implements HandOverStep {}
 
     /** From Log: the transfer is abandoned. This node remains leader and accepts proposals again. */
     record GivenUp() implements HandOverStep {}

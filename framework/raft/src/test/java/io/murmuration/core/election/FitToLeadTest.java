@@ -382,7 +382,8 @@ final class FitToLeadTest {
     }
 
     private List<Effect> foldsStayCostly() {
-        return leader.election.handOver(1, new HandOverStep.FoldsStayCostly(T.toNanos()), leader.now);
+        return leader.election.handOver(
+                1, new HandOverStep.AnswersSlowly(20 * T.toNanos(), 20 * T.toNanos(), T.toNanos()), leader.now);
     }
 
     /** Follows a slow leader, succeeds it, and leads for some time. */

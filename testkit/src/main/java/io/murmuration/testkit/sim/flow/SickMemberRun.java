@@ -27,7 +27,13 @@ final class SickMemberRun {
     /** Detecting a stall takes about 10 T, also whenever the node is tried again. That must not decide the ratio. */
     private static final long STALL_NANOS = 400 * T;
 
+    /** A slow leader is tried for more than 20 T. */
+    private static final long SLOW_LEADER_NANOS = 600 * T;
+
     private static final long SLOW_NANOS = 120 * T;
+
+    /** In every other stretch of this many seeds, it is the leader that is slow, from its first caller on. */
+    private static final int STRETCH_SEEDS = 48;
 
     private enum Sickness {
         SLOW_LINK,
@@ -38,7 +44,7 @@ final class SickMemberRun {
         STALLED_DISK,
         STALLED_FOLD;
 
-        boolean hitsLeader() {
+        boolean stalls() {
             return this == STALLED_DISK || this == STALLED_FOLD;
         }
     }
@@ -46,6 +52,8 @@ final class SickMemberRun {
     private record Outcome(FlowCluster cluster, List<SimNode> sick, OpenLoad.Tally calls) {}
 
     private final Sickness sickness;
+    private final boolean slowLeader;
+    private final boolean hitsLeader;
     private final FlowProfile profile;
     private final SimRandom random;
     private final double share;
@@ -54,13 +62,16 @@ final class SickMemberRun {
 
     SickMemberRun(long seed) {
         this.sickness = Sickness.values()[Math.floorMod(seed, Sickness.values().length)];
-        this.profile = FlowProfile.draw(seed, Sickness.values().length, sickness.hitsLeader());
+        this.slowLeader =
+                Math.floorMod(seed / STRETCH_SEEDS, 2) == 1 && !sickness.stalls() && sickness != Sickness.SLOW_REFILL;
+        this.hitsLeader = slowLeader || sickness.stalls();
+        this.profile = FlowProfile.draw(seed, Sickness.values().length, hitsLeader);
         this.random = SimRandom.named(seed, "sick member");
         this.share = random.pick(List.of(0.5, 0.85, 0.9, 1.1)) + random.nextDouble() / 10;
         this.load = OpenLoad.steady(
                 profile,
                 share,
-                sickness.hitsLeader() ? STALL_NANOS : SLOW_NANOS,
+                slowLeader ? SLOW_LEADER_NANOS : hitsLeader ? STALL_NANOS : SLOW_NANOS,
                 random.between(2 * T, 8 * T),
                 random.nextInt(2, 5));
         this.minority = random.nextInt(profile.nodes() / 2) + 1;
@@ -84,10 +95,13 @@ final class SickMemberRun {
         }
         counts.addIf(true, sickness);
         counts.addIf(true, profile.shape());
+        if (slowLeader) {
+            counts.addIf(true, sickness + " of a leader");
+        }
         counts.addIf(refilled, "refills");
         counts.addIf(share >= 0.9, "loads near the capacity");
         counts.addIf(profile.prefersFirst() && sick.sick().get(0).number() == 0, "stalls of a preferred leader");
-        counts.addIf(sickness.hitsLeader() && profile.shards() > 0, "stalls under a balancer");
+        counts.addIf(hitsLeader && profile.shards() > 0, "stalls under a balancer");
         return sick.cluster().totals(sick.calls());
     }
 
@@ -95,8 +109,10 @@ final class SickMemberRun {
         FlowCluster cluster = new FlowCluster(profile, trace);
         try {
             cluster.begin();
-            OpenLoad.steady(profile, 0.5, 10 * T, 10 * T, 1).run(cluster, cluster.nodes());
-            List<SimNode> sick = sickness.hitsLeader()
+            if (!slowLeader) {
+                OpenLoad.steady(profile, 0.5, 10 * T, 10 * T, 1).run(cluster, cluster.nodes());
+            }
+            List<SimNode> sick = hitsLeader
                     ? List.of(cluster.leader())
                     : cluster.followers().stream().limit(minority).toList();
             sick.forEach(node -> fault.accept(cluster, node));
@@ -117,7 +133,7 @@ final class SickMemberRun {
             case SLOW_FOLD -> {
                 long percent = (long) (110 * profile.foldsPerCommand() * StrictMath.pow(6, random.nextDouble()));
                 cluster.slowFolds(node, nanos -> nanos * percent / 100);
-                if (profile.hasEntities()) {
+                if (profile.hasEntities() && !slowLeader) {
                     // Such a follower folds nothing, so it is slow to apply the results instead.
                     stall(cluster.engine, node, ActorKind.MACHINE, random.between(T, 3 * T), T / 100);
                 }
@@ -167,6 +183,7 @@ final class SickMemberRun {
     }
 
     private Violation reported(FlowCluster cluster, Violation violation) {
-        return cluster.engine.report(violation, sickness + " in " + profile + " under " + load);
+        return cluster.engine.report(
+                violation, sickness + (slowLeader ? " of the leader" : "") + " in " + profile + " under " + load);
     }
 }

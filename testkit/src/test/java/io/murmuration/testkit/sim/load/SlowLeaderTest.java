@@ -55,6 +55,48 @@ final class SlowLeaderTest {
     }
 
     @Test
+    void aLeaderThatHasAlwaysBeenSlowGivesWay() {
+        for (Kind kind : Kind.values()) {
+            startWithSlowLeader(kind);
+            callers.offer(RATE, 18 * SECOND);
+            List<Attempt> after = callers.offer(RATE, 3 * SECOND);
+            callers.finish();
+            assertThat(endings(after)).as("%s", kind).containsOnlyKeys(Ending.ANSWERED);
+            assertThat(cluster.elections).isOne();
+        }
+    }
+
+    @Test
+    void aSlowLeaderThatRefusesNothingGivesWayLater() {
+        startWithSlowLeader(Kind.ENTITIES);
+        callers.offer(3, 70 * SECOND);
+        List<Attempt> after = callers.offer(3, 100 * SECOND);
+        callers.finish();
+        assertThat(endings(callers.attempts)).containsOnlyKeys(Ending.ANSWERED);
+        assertThat(OpenCallers.slowestMillis(after)).isLessThan(50);
+        assertThat(cluster.elections).isOne();
+    }
+
+    @Test
+    void aLeaderThatBecomesSlowUnderALastingOverloadGivesWay() {
+        start(Kind.ENTITIES);
+        cluster.foldNanos = 40 * MILLI;
+        callers.offer(50, 60 * SECOND);
+        cluster.foldNanos = 2 * MILLI;
+        cluster.slow = cluster.leader();
+        callers.offer(50, 25 * SECOND);
+        assertThat(cluster.leader()).isNotSameAs(cluster.slow);
+    }
+
+    private void startWithSlowLeader(Kind kind) {
+        cluster = new BusyCluster(kind, 1);
+        cluster.foldNanos = 2 * MILLI;
+        cluster.slow = cluster.leader();
+        cluster.elections = 0;
+        callers = new OpenCallers(cluster, cluster.followers(), TIMEOUT);
+    }
+
+    @Test
     void aNodeThatIsStillSlowGivesWayAgain() {
         SimNode first = start(Kind.ENTITIES);
         cluster.slow = first;
@@ -82,12 +124,16 @@ final class SlowLeaderTest {
     }
 
     @Test
-    void anOverloadMovesNoLeadership() {
+    void anOverloadTriesEachLeaderAtMostOnceAndLosesNoAnswers() {
         start(Kind.ENTITIES);
         cluster.foldNanos = 20 * MILLI;
-        List<Attempt> peak = callers.offer(150, 25 * SECOND);
-        assertThat(endings(peak)).containsKey(Ending.OVERLOADED);
+        List<Attempt> peak = callers.offer(150, 50 * SECOND);
+        assertThat(cluster.elections).isLessThanOrEqualTo(3);
+        cluster.elections = 0;
+        callers.offer(75, 60 * SECOND);
         assertThat(cluster.elections).isZero();
+        assertThat(endings(peak)).containsOnlyKeys(Ending.ANSWERED, Ending.OVERLOADED);
+        assertThat(endings(peak).get(Ending.ANSWERED)).isGreaterThan(50 * 50 * 95 / 100);
     }
 
     @Test
