@@ -119,6 +119,14 @@ final class BatchJobTest {
     @Test
     void commandsWithEqualTimeoutsKeepTheirOrder() {
         start(Kind.ENTITIES, 1);
+        // The first of the shorter ones join the session of the long ones, before that has a backlog.
+        cluster.foldNanos = 10 * COST;
+        callers.timeouts = List.of(LONG);
+        callers.arrive(12, 0);
+        callers.timeouts = List.of(Duration.ofSeconds(8));
+        callers.arrive(12, 0);
+        cluster.run(3 * SECOND);
+        cluster.foldNanos = COST;
         callers.timeouts = List.of(Duration.ofSeconds(8), Duration.ofSeconds(20), LONG);
         callers.arrive(5 * CAPACITY, 0);
         callers.offer(CAPACITY, 3 * SECOND);
