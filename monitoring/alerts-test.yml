@@ -570,7 +570,7 @@ tests:
           - exp_labels: {job: murmuration, kind: held, severity: warning}
             exp_annotations:
               summary: "Nodes of murmuration have held timers, effects or projections for 30 minutes."
-              description: "After your review, run murmuration release, with --outcomes after an undo. Then remove murmuration.hold if it is set."
+              description: "After your review, run murmuration release. Then remove murmuration.hold if it is set."
       - {alertname: MurmurationWorkHeld, eval_time: 45m, exp_alerts: []}
 
   - name: Processes exit

@@ -420,7 +420,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Nodes of {{ $labels.job }} have held timers, effects or projections for 30 minutes."
-          description: "After your review, run murmuration release, with --outcomes after an undo. Then remove murmuration.hold if it is set."
+          description: "After your review, run murmuration release. Then remove murmuration.hold if it is set."
 
       - alert: MurmurationUpgradePending
         expr: |

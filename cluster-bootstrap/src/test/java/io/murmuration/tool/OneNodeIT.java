@@ -285,8 +285,7 @@ public final class OneNodeIT {
             bank = start(name, "--data-dir", copy() + name, "--members", ALL, NEVER);
         }
         assertFilled(bank);
-        nodes.run("n2", "release --confirm bank --outcomes", backup() + ".effects.jsonl")
-                .exits(0);
+        nodes.run("n2", "release --confirm bank").exits(0);
         start("n1", "--data-dir", copy() + "n1", "--members", ALL, NEVER);
 
         JsonNode shards =

@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,8 @@ final class RecurringChargeIT {
     record Subscribe(String id) implements Change, Command<Void> {}
 
     record Renew(String id, int period) implements Change, Command<Void> {}
+
+    record Order(String id) implements Change, Command<Void> {}
 
     /** Goes to the wallet of a customer, which may be in another shard. */
     record Bill(String id) implements Change, Command<Void> {}
@@ -87,6 +90,7 @@ final class RecurringChargeIT {
                             ? billed
                             : billed.schedule("renew", Duration.ofMillis(300), new Renew(it.id(), it.period() + 1));
                 })
+                .on(Order.class, (account, it, meta) -> Applied.of(account).emit(it.id(), new Bill(walletOf(it.id()))))
                 .on(
                         Bill.class,
                         (account, it, meta) -> Applied.of(account)
@@ -164,13 +168,17 @@ final class RecurringChargeIT {
         assertThat(chargesOf("late")).isEqualTo(2 + PERIODS);
         assertThat(thanks.values()).doesNotHaveDuplicates();
 
-        // A second undo lists each charge and mail once, whichever service has delivered it.
+        // A second undo lists each charge once, whichever service has delivered it, unless its backup has it already.
+        long inBackup = lines(list()).stream()
+                .filter(line -> line.path("value").has("cents")
+                        && !line.path("advice").asText().equals("reverse"))
+                .count();
         for (Instant time : List.of(before, beforeRelease)) {
             Path out = Files.createTempDirectory(root, "again").resolve("backup");
             CommandRun.of("restore", root.resolve("archive"), "--until", time, "--out", out)
                     .exits(0);
             List<UUID> ids = lines(out.resolveSibling("backup.effects.jsonl")).stream()
-                    .filter(line -> line.has("match"))
+                    .filter(line -> line.path("advice").asText().matches("automatic|decide"))
                     .map(line -> UUID.fromString(line.path("id").asText()))
                     .toList();
             assertThat(ids)
@@ -178,30 +186,44 @@ final class RecurringChargeIT {
                     .doesNotHaveDuplicates()
                     .isSubsetOf(charges.keySet())
                     .filteredOn(id -> !charges.get(id).wallet().equals(walletOf("late")))
-                    .hasSize(customers.size() * PERIODS);
+                    .hasSize(customers.size() * PERIODS - (time.equals(before) ? 0 : (int) inBackup));
         }
     }
 
-    private void releaseAndDecide(AdminNodes nodes, GroupClient shop, String scope) throws IOException {
-        Path cutOff = Files.writeString(root.resolve("cut-off"), Files.readString(list()) + "{");
-        assertThat(nodes.run("n1", "release --confirm shop --outcomes", cutOff)
-                        .exits(2)
-                        .err())
-                .contains("Nothing was released");
-        if (scope.startsWith("--service")) {
-            String shard = lines(list()).get(0).path("group").asText();
-            Path other = Files.writeString(
-                    root.resolve("other"), Files.readString(list()).replace("-of-", "-of-1"));
-            assertThat(nodes.run("n1", "release --group", shard, "--confirm", shard, "--outcomes", other)
-                            .exits(2)
-                            .err())
-                    .contains("has no shard " + shard);
-            nodes.run("n1", "release --group", shard, "--confirm", shard, "--outcomes", list())
-                    .exits(0);
+    @Test
+    void aNewOrderIsChargedAlthoughAnotherShardHasSentItsBill() throws Exception {
+        Instant before;
+        try (AdminNodes nodes = new AdminNodes(Files.createDirectory(root.resolve("old")), "n1")) {
+            before = archiveTwoPeriods(
+                    nodes, start(nodes, true, machine(2, 99)), List.of("ann", "bob", "cy", "dee", "eve"));
         }
-        nodes.run("n1", "release --confirm shop --outcomes", list()).exits(0);
+        Path backup = root.resolve("backup");
+        CommandRun.of("restore", root.resolve("archive"), "--until", before, "--out", backup)
+                .exits(0);
+        Path directory = Files.createDirectory(root.resolve("new"));
+        CommandRun.of("restore", backup, "--data-dir", directory.resolve("n1"), "--node=n1", "--members=n1")
+                .exits(0);
+        List<String> customers = List.of("ann", "bob", "dee", "eve");
+
+        try (AdminNodes nodes = new AdminNodes(directory, "n1")) {
+            GroupClient shop = start(nodes, true, fixed());
+            nodes.run("n1", "release effects --confirm shop").exits(0);
+            customers.forEach(each -> result(shop.ask(new Order(each), LONG)));
+            nodes.run("n1", "effects complete --all --confirm shop --service shop")
+                    .exits(0);
+            customers.forEach(each -> awaitPaid(shop, each, 1));
+            assertThat(customers).map(this::chargesOf).containsOnly(2L + 1);
+
+            nodes.run("n1", "release --confirm shop").exits(0);
+            customers.forEach(each -> awaitPaid(shop, each, PERIODS + 1));
+        }
+        assertThat(customers).map(this::chargesOf).containsOnly(PERIODS + 1L);
+    }
+
+    private void releaseAndDecide(AdminNodes nodes, GroupClient shop, String scope) throws IOException {
+        nodes.run("n1", "release --confirm shop").exits(0);
         List.of("ann", "dee", "eve").forEach(each -> awaitPaid(shop, each, PERIODS));
-        nodes.run("n1", "release --confirm shop --outcomes", list()).exits(0);
+        nodes.run("n1", "release --confirm shop").exits(0);
 
         await().atMost(LONG)
                 .untilAsserted(() -> assertThat(

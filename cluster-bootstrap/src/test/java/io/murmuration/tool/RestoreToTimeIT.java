@@ -144,7 +144,8 @@ final class RestoreToTimeIT {
                         "row last of before",
                         "undo with --until " + until);
 
-        JsonNode restored = restore(until, "--json").exits(0).json();
+        JsonNode restored =
+                restore(until, "--json", "--without-outcomes").exits(0).json();
 
         assertThat(restored.path("groups")).hasSize(sharded ? 3 : 1);
         assertThat(restored.path("warnings")).singleElement().asString().contains("discard them again");
@@ -217,10 +218,8 @@ final class RestoreToTimeIT {
 
         assertThat(history().exits(0).json().findValuesAsText("fate")).containsExactly("kept", "discarded");
         // Scripts take each line of the list for an effect.
-        assertThat(CommandRun.of("restore", archive(), "--until=latest", "--out", root.resolve("quiet"))
-                        .exits(0)
-                        .out())
-                .contains("--outcomes none");
+        CommandRun.of("restore", archive(), "--until=latest", "--out", root.resolve("quiet"))
+                .exits(0);
         assertThat(root.resolve("quiet.effects.jsonl")).isEmptyFile();
         // The backup's own commands, which have resumed the shards before that time, are no loss.
         String until = history().json().at("/changes/1/restoreUntil").asText();
@@ -409,7 +408,6 @@ final class RestoreToTimeIT {
         for (String line : Files.readAllLines(root.resolve("backup.effects.jsonl"))) {
             effects.add(new ObjectMapper().readTree(line));
         }
-        assertThat(effects.get(effects.size() - 1).has("end")).isTrue();
         return effects;
     }
 

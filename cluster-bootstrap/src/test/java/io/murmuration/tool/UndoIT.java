@@ -12,7 +12,6 @@ import io.murmuration.Delivery;
 import io.murmuration.Group;
 import io.murmuration.GroupClient;
 import io.murmuration.bootstrap.MurmurationNode;
-import io.murmuration.core.apply.rows.ListedOutcome;
 import io.murmuration.data.archive.Archive;
 import io.murmuration.data.archive.SegmentFile;
 import io.murmuration.machine.Applied;
@@ -22,10 +21,14 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.tool.backup.AdvanceOption;
+import io.murmuration.tool.backup.BackupSource;
+import io.murmuration.tool.cli.ByteProgress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -81,6 +84,7 @@ final class UndoIT {
     private AdminNodes nodes;
     private String members;
     private boolean sharded;
+    private ShardSettings shards = new ShardSettings(2, 3);
     private ArchiveFollower follower;
 
     static StateMachine<Entities<Plan>> machine() {
@@ -148,7 +152,7 @@ final class UndoIT {
     }
 
     @Test
-    void effectsStayHeldWithoutTheListAndAChargeThatWasGivenUpIsMade() throws Exception {
+    void aChargeThatWasGivenUpIsMade() throws Exception {
         makeAMistake("n1", false);
         unreachable = true;
         await().atMost(LONG).until(() -> refused.size() > 2 * CUSTOMERS.size());
@@ -159,8 +163,6 @@ final class UndoIT {
         run(linesOf(printed, "murmuration restore ").get(0));
         start(node -> words(linesOf(printed, "n1: ").get(0).substring(4)));
 
-        CommandRun early = nodes.run(members, "release --confirm shop").exits(1);
-        assertThat(early.out() + early.err()).contains("Add --outcomes");
         assertThat(isHeld()).isTrue();
         assertThat(printed).contains("An attempt limit has given up");
         run(linesOf(printed, "murmuration release").get(0));
@@ -171,7 +173,7 @@ final class UndoIT {
     }
 
     @Test
-    void onlyTheWholeListOfItsOwnBackupReleasesAServiceAndALostOneCanBeWrittenAgain() throws Exception {
+    void theOutcomesSurviveARecoveryButNoExport() throws Exception {
         makeAMistake("n1", false);
         String until = timeOfMistake();
         JsonNode undone = undo(until, "--data-dir", root.resolve("new"), "--json")
@@ -181,26 +183,85 @@ final class UndoIT {
         stopNodes();
         String definition = "--definition=" + getClass().getName() + ".machine";
         CommandRun export = CommandRun.of("export", backup(), "--out", root.resolve("export"), definition);
-        assertThat(export.exits(0).err()).contains("cannot take the list of effects");
+        assertThat(export.exits(0).err()).contains("still awaits the repetition");
         run(undone.at("/steps/1/lines/0/line").asText());
         start(node -> List.of("--data-dir", root.resolve("new").toString()));
         stopNodes();
         CommandRun.of("recover", "--data-dir", root.resolve("new"), "--group=shop", "--confirm=shop")
                 .exits(0);
         start(node -> List.of("--data-dir", root.resolve("new").toString()));
-        follower.awaitNow();
 
-        List<String> lines = Files.readAllLines(root.resolve("before.effects.jsonl"));
-        for (int kept : List.of(0, 1, lines.size() - 1)) {
-            Path part = Files.write(root.resolve("part"), lines.subList(0, kept));
-            assertThat(release(part).exits(2).err()).contains("incomplete");
-        }
-        assertThat(release(listOf("latest")).exits(1).err()).contains("was not restored from the backup");
         assertThat(isHeld()).isTrue();
-
-        release(listOf(until, "--timeline", undone.path("timeline").asText())).exits(0);
+        nodes.run(members, "release --confirm shop").exits(0);
         decide();
         assertEachPeriodOnce(lastOldPeriod + 3);
+    }
+
+    @Test
+    void theOutcomesSurviveAReshardingAndAnotherBackupBeforeTheRelease() throws Exception {
+        shards = new ShardSettings(2, 1);
+        makeAMistake("n1", true);
+        String printed = undo(timeOfMistake()).exits(0).out();
+        int lastOldPeriod = periodsOf("ann").size();
+        follower.stop();
+
+        shards = new ShardSettings(3, 1);
+        restartFrom(backup(), "--shards=3", "--definition=" + getClass().getName() + ".machine");
+        nodes.run(members, "backup --service shop --out", root.resolve("again")).exits(0);
+        restartFrom(root.resolve("again"));
+
+        run(linesOf(printed, "murmuration release").get(0));
+        decide();
+        assertEachPeriodOnce(lastOldPeriod + 3);
+    }
+
+    @Test
+    void aBackupHasItsOwnOutcomesWhicheverListIsLeft() throws Exception {
+        makeAMistake("n1", false);
+        String until = timeOfMistake();
+        holdAndArchive();
+        Path stale = listOf(until);
+        chargeBetweenHolds();
+        String printed = undo(until).exits(0).out();
+        int lastOldPeriod = periodsOf("ann").size();
+        Files.copy(stale, root.resolve("before.effects.jsonl"), StandardCopyOption.REPLACE_EXISTING);
+        // Members that start from both backups would diverge.
+        assertThat(startOf(stale.resolveSibling("backup"))).isNotEqualTo(startOf(backup()));
+
+        restartFrom(backup());
+        run(linesOf(printed, "murmuration release").get(0));
+        decide();
+
+        assertEachPeriodOnce(lastOldPeriod + 3);
+    }
+
+    private static long startOf(Path backup) throws IOException {
+        return BackupSource.check(backup, new ByteProgress(line -> {}))
+                .restorePoint(List.of("n1"), new AdvanceOption(), "")
+                .origin();
+    }
+
+    @Test
+    void aBackupWithoutOutcomesSaysSoAndChargesAgain() throws Exception {
+        makeAMistake("n1", false);
+        String printed = undo(timeOfMistake(), "--without-outcomes").exits(0).out();
+        assertThat(printed).contains("they are delivered again").doesNotContain("not delivered");
+
+        restartFrom(backup());
+        run(linesOf(printed, "murmuration release").get(0));
+
+        await().atMost(LONG)
+                .until(() -> periodsOf("ann"), all -> Set.copyOf(all).size() < all.size());
+    }
+
+    private void restartFrom(Path backup, String... options) throws IOException {
+        stopNodes();
+        String directory = Files.createTempDirectory(root, "data").toString();
+        List<Object> all = new ArrayList<>(List.of("restore", backup, "--data-dir", directory));
+        all.addAll(List.of("--node=n1", "--members=n1"));
+        all.addAll(List.of(options));
+        CommandRun.of(all.toArray()).exits(0);
+        start(node -> List.of("--data-dir", directory));
     }
 
     @Test
@@ -294,14 +355,10 @@ final class UndoIT {
         for (String text : Files.readAllLines(list)) {
             JsonNode line = new ObjectMapper().readTree(text);
             if (line.has("uncovered")) {
-                return ListedOutcome.parse(line.path("match").asText()).afterMillis();
+                return line.required("afterMillis").asLong();
             }
         }
         return 0;
-    }
-
-    private CommandRun release(Path list) {
-        return nodes.run(members, "release --confirm shop --outcomes", list);
     }
 
     private Path listOf(String until, String... more) throws IOException {
@@ -402,7 +459,6 @@ final class UndoIT {
         await().atMost(LONG)
                 .until(() ->
                         run(linesOf(printed, "murmuration timers").get(0)).out().contains("parked"));
-        run(linesOf(printed, "murmuration release").get(0));
         stopNodes();
         start(node -> options.subList(0, options.indexOf("--hold")));
         decide();
@@ -457,8 +513,8 @@ final class UndoIT {
             MurmurationNode node = nodes.start(name, all.toArray(String[]::new));
             clients.add(
                     sharded
-                            ? node.start(ShardedGroup.of("shop", machine(), new ShardSettings(2, 3))
-                                    .handling(Charge.class, this::charge))
+                            ? node.start(
+                                    ShardedGroup.of("shop", machine(), shards).handling(Charge.class, this::charge))
                             : node.start(Group.of("shop", machine())
                                     .handling(
                                             Charge.class,

@@ -159,7 +159,6 @@ public final class AdminRoutes implements ManagementRouteProvider {
             case "stores/*/purge" -> start(request, body -> new DataRoutes(node).purge(subject, body));
             case "stores/*/hold", "stores/*/release" ->
                 start(request, body -> new DataRoutes(node).hold(subject, action.equals("hold"), body));
-            case "stores/*/outcomes" -> start(request, false, body -> new DataRoutes(node).outcomes(subject, body));
             case "operations/*" -> only(HttpMethods.GET, request, () -> operations.await(subject, waitOf(request)));
             case "backups/*" -> post(request, body -> CompletableFuture.completedStage(backups.download(subject)));
             case "groups/*/log/position" -> follow(request, body -> archive.position(subject, body));
@@ -234,13 +233,8 @@ public final class AdminRoutes implements ManagementRouteProvider {
     }
 
     private CompletionStage<HttpResponse> start(HttpRequest request, Function<RequestBody, Operations.Work> work) {
-        return start(request, true, work);
-    }
-
-    private CompletionStage<HttpResponse> start(
-            HttpRequest request, boolean logsBody, Function<RequestBody, Operations.Work> work) {
         Duration wait = waitOf(request);
-        return post(request, logsBody, body -> operations.await(operations.start(() -> work.apply(body)), wait));
+        return post(request, body -> operations.await(operations.start(() -> work.apply(body)), wait));
     }
 
     private CompletionStage<HttpResponse> follow(

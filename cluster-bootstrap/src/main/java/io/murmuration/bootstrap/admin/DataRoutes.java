@@ -8,14 +8,12 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.GroupClient;
-import io.murmuration.bootstrap.admin.json.GroupDocuments.Completed;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.Purged;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.StoreList;
 import io.murmuration.bootstrap.health.ReplicaSurvey;
 import io.murmuration.codec.ValueJson;
 import io.murmuration.data.DataAccess;
 import io.murmuration.data.EntityQuery;
-import io.murmuration.data.HoldAccess;
 import io.murmuration.data.Purge;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Keys;
@@ -67,22 +65,6 @@ record DataRoutes(LocalNode node) {
 
     Operations.Work hold(String name, boolean holds, RequestBody body) {
         return Holds.change(named(name), holds, body);
-    }
-
-    /** Stores a part of the list of a restore in one shard. A request without one tells all that it is complete. */
-    Operations.Work outcomes(String name, RequestBody body) {
-        HoldAccess store = (HoldAccess) named(name);
-        body.allowing("shard", "outcomes");
-        int shard = body.has("shard") ? body.number("shard", store.shards() - 1) : 0;
-        CompletionStage<Void> stored = body.has("outcomes") || body.has("shard")
-                ? store.storeOutcomes(shard, body.name("outcomes"), body.timeout())
-                : CompletableFuture.allOf(IntStream.range(0, store.shards())
-                        .mapToObj(each ->
-                                store.storeOutcomes(each, "", body.timeout()).toCompletableFuture())
-                        .toArray(CompletableFuture[]::new));
-        return Operations.Work.of(
-                GroupActions.aboutOutcomes(stored).thenApply(done -> new Completed(name, node.name())),
-                () -> "Storing the outcomes.");
     }
 
     Operations.Work top(String name, RequestBody body) {

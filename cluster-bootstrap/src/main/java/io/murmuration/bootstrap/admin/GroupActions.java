@@ -220,14 +220,14 @@ record GroupActions(LocalNode node, Backups backups, Replica<?> replica, Deadlin
     }
 
     /** Explains the failure of a command about the outcomes that a restore has listed. */
-    static CompletionStage<Void> aboutOutcomes(CompletionStage<Void> logged) {
+    private static CompletionStage<Void> aboutOutcomes(CompletionStage<Void> logged) {
         return logged.exceptionally(failure -> {
             Throwable cause = ApiException.unwrap(failure);
             if (cause instanceof NotAppliedException.Unsupported) {
                 throw ApiException.declined(
                         "The outcomes of a restore need feature level " + FeatureLevel.BOUNDED_REPLIES
                                 + ", which is active once all members run this release and none holds it back with"
-                                + " murmuration.feature-level-max. Keep the effects held until then.");
+                                + " murmuration.feature-level-max.");
             }
             throw cause instanceof NotAppliedException.Rejected rejected
                     ? ApiException.declined(rejected.reason())

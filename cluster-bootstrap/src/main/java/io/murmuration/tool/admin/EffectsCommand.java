@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
 public final class EffectsCommand extends PendingCommand<EffectItem> {
     @Option(
             names = "--all",
-            description = "With retry or complete, decides on all effects that wait for a decision after \"release"
-                    + " --outcomes\", now or later. Complete leaves out those with an unknown outcome.")
+            description = "With retry or complete, decides on all effects that wait for a decision after an undo,"
+                    + " now or later. Complete leaves out those with an unknown outcome.")
     private boolean all;
 
     EffectsCommand() {

@@ -9,14 +9,10 @@ import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.client.NodeClient;
 import io.murmuration.tool.client.NodeClient.Response;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /** The {@code murmuration release} command. */
 @Command(
@@ -29,24 +25,15 @@ import picocli.CommandLine.Option;
             "  murmuration release timers --service shop --confirm shop --url URL"
         })
 public final class ReleaseCommand extends HeldWorkCommand {
-    @Option(
-            names = "--outcomes",
-            paramLabel = "FILE",
-            description = "After a restore to a time, its list of effects. It is stored first. An effect that repeats a"
-                    + " listed one is then not delivered again, and its fold gets the listed result. \"none\" accepts"
-                    + " the repetitions.")
-    private @Nullable Path outcomes;
-
     @Override
     public Integer call() {
         Store store = confirmed("releases", "What has waited runs at once.");
-        long stored = outcomes == null ? 0 : storeOutcomes(store, outcomes);
         Response<HoldChanged> response = HoldRequest.send(this, store.node(), store.name(), false, work());
         HoldChanged result = response.value();
         Map<String, List<String>> settings = settings(result);
         ObjectNode json = response.json();
         json.set("settings", AdminJson.tree(settings));
-        output.document(json.put("outcomes", stored));
+        output.document(json);
         boolean complete = isComplete(result);
         if (complete) {
             output.line("%s has released its %s.", store.name(), HeldWork.words(work()));
@@ -72,37 +59,7 @@ public final class ReleaseCommand extends HeldWorkCommand {
                         node.getKey(), String.join(", ", held), HeldWork.KEY);
             }
         }
-        return complete && (free || outcomes != null) ? ExitCodes.FINE : ExitCodes.PROBLEM;
-    }
-
-    private long storeOutcomes(Store store, Path list) {
-        OutcomeUpload upload = new OutcomeUpload(this, store, list);
-        upload.check();
-        // A group takes outcomes only while it stores a hold, and does not know the settings of its nodes.
-        List<String> setting =
-                store.node().get("stores", StoreList.class, statusTimeout()).hold();
-        if (setting != null && setting.contains(HeldWork.EFFECTS.word())) {
-            try {
-                HoldRequest.send(this, store.node(), store.name(), true, Set.of(HeldWork.EFFECTS));
-            } catch (CommandException failure) {
-                // Its remedy would replace the nodes' setting. The upload fails with a safe one.
-                if (!failure.code().equals("hold_unsupported")) {
-                    throw failure;
-                }
-            }
-        }
-        long count = upload.run();
-        restartTimeout();
-        if (count > 0) {
-            String scope = (upload.isSharded() ? "--service " : "--group ") + store.name();
-            output.line(
-                    "%s has the outcomes of %,d effects, and does not deliver their repetitions.", store.name(), count);
-            output.line("Timers continue from the backup, so those can come for as long a time as was undone.");
-            output.line("A doubtful one waits for you. To find it, run: murmuration effects %s", scope);
-            output.line("Then deliver it with \"effects retry\", or skip its handler with \"effects complete\".");
-            output.line("When the list expires, the same command shows the effects that were not repeated.");
-        }
-        return count;
+        return complete && free ? ExitCodes.FINE : ExitCodes.PROBLEM;
     }
 
     /** Adds the settings of the named nodes to those of the leaders. */

@@ -6,6 +6,7 @@ import io.murmuration.actor.StoredForms.SnapshotHead;
 import io.murmuration.actor.format.BackupFormat;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.storage.SuccessorRecords;
 import io.murmuration.core.model.table.TablePrefix;
@@ -23,11 +24,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A backup file whose checksums have been verified.
  *
+ * @param checksum that of its snapshot
  * @param table the first fields of its snapshot if that has entities, otherwise null
  * @param held the work that a restored group starts with held
  */
@@ -36,6 +40,7 @@ public record BackupSource(
         BackupInfo info,
         SnapshotHead head,
         long snapshotBytes,
+        long checksum,
         @Nullable TablePrefix table,
         Set<HeldWork> held) {
     /** Reads the whole file. */
@@ -44,8 +49,11 @@ public record BackupSource(
             throw new IOException(file + " is not a regular file. A backup is read twice, so save it to a file first.");
         }
         Beginning snapshot = new Beginning();
+        CRC32C checksum = new CRC32C();
         BackupInfo info = BackupFormat.read(
-                file, progress.counting("Checking " + file, file.toFile().length(), snapshot));
+                file,
+                progress.counting(
+                        "Checking " + file, file.toFile().length(), new CheckedOutputStream(snapshot, checksum)));
         try {
             ByteBuffer beginning = ByteBuffer.wrap(snapshot.kept.toByteArray());
             TablePrefix table = TablePrefix.of(beginning);
@@ -53,7 +61,8 @@ public record BackupSource(
                 throw new IOException(file + " does not hold the entities that it lists. Use another backup.");
             }
             SnapshotHead head = StoredForms.snapshotHead(beginning.duplicate());
-            return new BackupSource(file, info, head, snapshot.bytes, table, StoredForms.heldWork(beginning));
+            return new BackupSource(
+                    file, info, head, snapshot.bytes, checksum.getValue(), table, StoredForms.heldWork(beginning));
         } catch (CodecException e) {
             throw new IOException(file + " cannot be restored by this build: " + e.getMessage(), e);
         }
@@ -95,7 +104,9 @@ public record BackupSource(
                 last.toString(),
                 Long.toString(info.taken().toEpochMilli()),
                 String.join(",", members.stream().sorted().toList()));
-        long origin = UUID.nameUUIDFromBytes((facts + layout).getBytes(StandardCharsets.UTF_8))
+        // Two backups of one time can have different outcomes of effects.
+        String content = head.members().featureLevel() < FeatureLevel.BOUNDED_REPLIES ? "" : " " + checksum;
+        long origin = UUID.nameUUIDFromBytes((facts + content + layout).getBytes(StandardCharsets.UTF_8))
                 .getMostSignificantBits();
         return new RestorePoint(
                 origin,

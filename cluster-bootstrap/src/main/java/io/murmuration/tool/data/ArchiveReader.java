@@ -113,16 +113,16 @@ final class ArchiveReader implements AutoCloseable {
     }
 
     LogReplay replay(Interval interval, Interval.Base base, int log) throws IOException {
-        Layout layout = layoutOf(interval.timeline());
+        progress.accept("Loading " + base.file(log) + " ...");
+        return new LogReplay(interval, base, log, setup(interval.timeline(), log));
+    }
+
+    LogReplay.Setup setup(Timeline timeline, int log) {
+        Layout layout = layoutOf(timeline);
         StateMachine<?> machine =
                 layout.isSharded() ? standIn().groups(layout).get(log).machine() : StandIn.machine();
         StandIn codec = new StandIn(machine, layout.isSharded() ? standIn().codecOf(layout) : null);
-        progress.accept("Loading " + base.file(log) + " ...");
-        return new LogReplay(
-                interval,
-                base,
-                log,
-                new LogReplay.Setup(machine, codec, MachineSettings.DEFAULT, scratch, LogReplay.CHANGES_BYTES));
+        return new LogReplay.Setup(machine, codec, MachineSettings.DEFAULT, scratch, LogReplay.CHANGES_BYTES);
     }
 
     /** Shows how far the reading of a log has come. */

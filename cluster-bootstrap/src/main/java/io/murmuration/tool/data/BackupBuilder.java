@@ -6,6 +6,8 @@ import io.murmuration.BackupInfo;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.apply.LevelRules;
 import io.murmuration.core.apply.feed.FeedLoader;
+import io.murmuration.core.apply.rows.ListedOutcome;
+import io.murmuration.core.apply.rows.MovedOutcomes;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
@@ -47,6 +49,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -84,6 +87,8 @@ final class BackupBuilder implements Item.Sink, Closeable {
     private final List<String> groups;
     private final Sorter rows;
     private final PendingOrder pending;
+    private final MovedOutcomes moved = new MovedOutcomes();
+    private final Sorter outcomes;
     private final Mail mail = new Mail();
     private final FeedEnd feedEnd = new FeedEnd();
     private final List<NewShard> shards = new ArrayList<>();
@@ -103,6 +108,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
         this.groups = layout.groupNames();
         this.rows = new Sorter(plan.scratch(), plan.heapBytes());
         this.pending = new PendingOrder(plan.scratch(), plan.heapBytes() / 2);
+        this.outcomes = new Sorter(plan.scratch(), plan.heapBytes() / 8);
     }
 
     @Override
@@ -201,6 +207,30 @@ final class BackupBuilder implements Item.Sink, Closeable {
             } catch (EntityRefused | Codec.CodecException refused) {
                 throw CommandException.unusable(String.valueOf(refused.getMessage()));
             }
+        }
+    }
+
+    @Override
+    public boolean keepsOutcomes(int from, Row row) {
+        return moved.read(row, outcome -> {
+            OptionalInt shard =
+                    placement == null ? OptionalInt.of(0) : placement.shardOf(outcome.entity(), from, false);
+            shard.ifPresent(number -> outcomes.add(number, Row.DELETED, outcome.bytes(), 0));
+            return shard.isPresent();
+        });
+    }
+
+    private void addOutcomes() throws IOException {
+        outcomes.sort();
+        for (NewShard shard : shards) {
+            MovedOutcomes.Shard target = moved.shard(shard::add);
+            outcomes.valuesOf(shard.number).forEachRemaining(value -> target.add(ListedOutcome.of(value)));
+            target.finish(shard.start.elapsedMillis());
+        }
+        if (moved.needsDecisions()) {
+            warnings.add("The data is from an undo, and has pending work that has begun since. The new shards cannot"
+                    + " tell that from the undone work, so each effect that equals an undone one waits for a decision."
+                    + " Decide on them one by one, and not with --all.");
         }
     }
 
@@ -379,6 +409,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
     List<String> writeTo(Path out) throws IOException {
         plan.progress().accept("Sorting ...");
         pending.moveInto(shards);
+        addOutcomes();
         shards.forEach(this::finish);
         rows.sort();
         // Nodes with other indices or descriptions then print other layouts, and do not start a shard together.
@@ -465,7 +496,8 @@ final class BackupBuilder implements Item.Sink, Closeable {
 
     @Override
     public void close() throws IOException {
-        try (rows) {
+        try (rows;
+                outcomes) {
             pending.close();
         }
     }

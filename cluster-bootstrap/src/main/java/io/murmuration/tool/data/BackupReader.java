@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.actor.StoredForms.SnapshotHead;
 import io.murmuration.core.apply.LogTime;
-import io.murmuration.core.apply.StoredHold;
 import io.murmuration.core.apply.feed.EventRow;
 import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.feed.FeedTable;
 import io.murmuration.core.apply.feed.ProjectionNotes.Standing;
 import io.murmuration.core.apply.feed.ProjectionRecord;
 import io.murmuration.core.apply.rows.ListedOutcomes;
+import io.murmuration.core.apply.rows.MovedOutcomes;
 import io.murmuration.core.apply.rows.RowFormat;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.model.Codec;
@@ -189,8 +189,9 @@ final class BackupReader {
             Incarnations.Reader requests = new Incarnations.Reader();
             long outcomes = 0;
             for (Row row = rows.next(); row != null; row = rows.next()) {
-                outcomes += ListedOutcomes.isUnused(row) ? 1 : 0;
-                if (!garbage.includes(row.key())
+                if (MovedOutcomes.reads(row)) {
+                    outcomes += !sink.keepsOutcomes(shard, row) && ListedOutcomes.isUnused(row) ? 1 : 0;
+                } else if (!garbage.includes(row.key())
                         && !(CellKeys.holdsValue(row.key()) && omits(StoredRelations.nameOf(row.key()), sink))) {
                     pass(shard, itemOf(row, head, requests), sink);
                 }
@@ -200,11 +201,6 @@ final class BackupReader {
                         + outcomes + " effects that a restore has undone. Their outcomes are left out, so a service"
                         + " that starts from this data delivers them again. Take the data once they have passed, or"
                         + " once you have discarded those that explain reports as EFFECTS_NOT_REPEATED.");
-            }
-            if ((managed.held() & StoredHold.AWAITS_LIST) != 0) {
-                lines.accept("Warning: " + shards.get(shard).info().group() + " is from an undo. A service that starts"
-                        + " from this data cannot take the list of effects, so it delivers them again. To avoid that,"
-                        + " complete the undo first, and take a new backup once the list has expired.");
             }
         }
     }

@@ -43,11 +43,20 @@ final class CutBackup {
     final List<Stop> stops = new ArrayList<>();
     final Set<String> warnings = new LinkedHashSet<>();
 
-    /** Whether every log has a feature level that can store a hold. */
+    /** Whether every log has a feature level that can store a hold, and outcomes. */
     boolean storesHold = true;
 
     /** Whether every log starts with all work held. */
     boolean held = true;
+
+    /** Whether any starts with some work held. */
+    boolean holdsAny;
+
+    private final List<Path> files = new ArrayList<>();
+    private final List<BackupInfo> written = new ArrayList<>();
+
+    /** Members whose backups come from separate runs print different layouts, and do not start a shard together. */
+    private final UUID id = UUID.randomUUID();
 
     private final ArchiveReader reader;
     private final Cut cut;
@@ -84,19 +93,14 @@ final class CutBackup {
     /** Writes a file, or for a service a directory, which must not exist. */
     void writeTo(Path out) throws IOException {
         if (!timeline.isSharded()) {
-            var _ = write(0, out);
+            write(0, out);
             return;
         }
-        // Members whose backups come from separate runs print different layouts, and do not start a shard together.
-        UUID id = UUID.randomUUID();
         int shards = timeline.logs().size();
         BackupInfo placement = cut.base().groups().get(shards);
         LogReplay.check(cut.base(), shards);
-        List<BackupInfo> written = new ArrayList<>();
         for (int shard = 0; shard < shards; shard++) {
-            written.add(write(
-                    shard,
-                    BackupManifest.file(out, id, timeline.logs().get(shard).group())));
+            write(shard, BackupManifest.file(out, id, timeline.logs().get(shard).group()));
         }
         // The map is not part of the cut, because a restore uses only its identity.
         Files.copy(
@@ -104,11 +108,42 @@ final class CutBackup {
                 Staging.newFile(BackupManifest.file(out, id, placement.group())),
                 StandardCopyOption.REPLACE_EXISTING);
         written.add(placement);
+        writeManifest(out);
+    }
+
+    /**
+     * Writes the groups again with their outcomes, which are known only once all logs have been followed to their end.
+     */
+    void addOutcomes(Path out, DeliveredEffects listed) throws IOException {
+        for (int log = 0; log < files.size(); log++) {
+            Path file = files.get(log);
+            Timeline.Log group = timeline.logs().get(log);
+            try (LogReplay replay = new LogReplay(file, written.get(log), reader.setup(timeline, log))) {
+                listed.storeIn(replay, log, group.group());
+                EntryId last = replay.state().applied();
+                Files.delete(file);
+                written.set(
+                        log,
+                        NewBackupFile.write(
+                                Staging.newFile(file),
+                                group.group(),
+                                group.groupId(),
+                                last,
+                                cut.time(),
+                                to -> replay.writeSnapshot(last, to)));
+            }
+        }
+        if (timeline.isSharded()) {
+            writeManifest(out);
+        }
+    }
+
+    private void writeManifest(Path out) throws IOException {
         BackupManifest manifest = new BackupManifest(id, timeline.name(), timeline.replicationFactor(), written);
         Files.writeString(out.resolve(BackupManifest.FILE), manifest.json().toPrettyString() + "\n");
     }
 
-    private BackupInfo write(int log, Path file) throws IOException {
+    private void write(int log, Path file) throws IOException {
         Timeline.Log group = timeline.logs().get(log);
         long index = cut.indices().get(log);
         try (LogReplay replay = reader.replay(cut.interval(), cut.base(), log)) {
@@ -128,6 +163,8 @@ final class CutBackup {
             Set<HeldWork> hold = holds && stores ? HeldWork.ALL : Set.of();
             storesHold &= stores;
             held &= !hold.isEmpty() || replay.state().managed().hold.kinds().containsAll(HeldWork.ALL);
+            holdsAny |=
+                    !hold.isEmpty() || !replay.state().managed().hold.kinds().isEmpty();
             BackupInfo info = NewBackupFile.write(
                     Staging.newFile(file),
                     group.group(),
@@ -135,8 +172,9 @@ final class CutBackup {
                     last,
                     cut.time(),
                     out -> replay.writeSnapshot(last, hold, out));
+            files.add(file);
+            written.add(info);
             listEffects(replay, log);
-            return info;
         }
     }
 

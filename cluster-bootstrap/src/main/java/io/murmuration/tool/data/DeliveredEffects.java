@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.rows.ListedOutcome;
 import io.murmuration.core.apply.rows.ListedOutcome.Certainty;
+import io.murmuration.core.apply.rows.UndoneTime;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.request.Source;
+import io.murmuration.core.model.table.Row;
 import io.murmuration.data.archive.Cut;
 import io.murmuration.data.archive.DamagedFile;
 import io.murmuration.data.archive.Discarded;
@@ -26,11 +28,13 @@ import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.data.EffectLines.Advice;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -40,20 +44,22 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the effects that may have reached their receivers after a cut, as JSON Lines. Not thread-safe. */
+/**
+ * Lists the effects that may have reached their receivers after a cut, as JSON Lines for the operator, and as outcomes
+ * for the backup. Not thread-safe.
+ */
 final class DeliveredEffects implements Closeable {
     /** Allows for the clocks of the nodes, of the archiver and of this machine. */
     private static final long CLOCK_MILLIS = 60_000;
 
-    /** Keeps an outcome within one request of {@code release --outcomes}. */
-    private static final int RESULT_BYTES_MAX = 32 << 10;
+    private static final long SORT_BYTES = 8 << 20;
 
     /** Stands for the interval of a log that a damaged file has ended early. */
     private static final int DAMAGED = -1;
@@ -79,7 +85,7 @@ final class DeliveredEffects implements Closeable {
     }
 
     /** Where a group is cut. */
-    private record End(UUID group, long index, LogTime time) {}
+    private record End(int log, long index, LogTime time) {}
 
     /**
      * A timer or effect that is pending where a log ends.
@@ -106,6 +112,7 @@ final class DeliveredEffects implements Closeable {
     private final Map<String, End> ends = new HashMap<>();
     private final UnaryOperator<String> groupOf;
     private final EffectLines lines;
+    private final Sorter outcomes;
     private final Origins origins = new Origins();
     private final ArchivedValues values = new ArchivedValues(null);
     private final Map<Origin, Long> counts = new EnumMap<>(Origin.class);
@@ -133,6 +140,11 @@ final class DeliveredEffects implements Closeable {
     /** Until how long after the cut the old service may have done work that the archive lacks, or -1. */
     private long uncoveredMillis = -1;
 
+    /** From how long after the cut it has such work to do, if it runs on. */
+    private long unheldMillis = Long.MAX_VALUE;
+
+    private long spanMillis;
+    private long outcomeCount;
     private long behindMillis;
     private long commands;
     private long purgedMillis;
@@ -141,6 +153,7 @@ final class DeliveredEffects implements Closeable {
     DeliveredEffects(Path file, UnaryOperator<String> groupOf) throws IOException {
         this.groupOf = groupOf;
         lines = new EffectLines(file);
+        outcomes = new Sorter(Objects.requireNonNull(file.getParent()), SORT_BYTES);
     }
 
     /** Continues a replay that has reached the cut, to the end of its log. */
@@ -148,10 +161,7 @@ final class DeliveredEffects implements Closeable {
             throws IOException {
         ends.put(
                 group,
-                new End(
-                        replay.state().blueprint().id(),
-                        replay.state().applied().index(),
-                        replay.state().time()));
+                new End(log, replay.state().applied().index(), replay.state().time()));
         new LogListing(replay, group, true, discarded, log).run(progress);
     }
 
@@ -202,10 +212,18 @@ final class DeliveredEffects implements Closeable {
             }
             // A timer that fires while effects are held reaches no receiver.
             boolean timersHeld = held || later.isHeld(HeldWork.TIMERS);
-            later.dueWithin(horizon, timer -> {
+            long[] nextIn = {Long.MAX_VALUE};
+            later.dueWithin(Long.MAX_VALUE, timer -> {
                 long dueIn = timer.dueInMillis(now.elapsedMillis(), now.clockMillis());
-                due(timer, new Work(after, interval, dueIn, horizon, timersHeld));
+                if (dueIn <= horizon) {
+                    due(timer, new Work(after, interval, dueIn, horizon, timersHeld));
+                } else {
+                    nextIn[0] = Math.min(nextIn[0], dueIn);
+                }
             });
+            if (nextIn[0] < Long.MAX_VALUE) {
+                lines.postpone("", new Work(after, interval, nextIn[0], horizon, timersHeld).note());
+            }
         }
 
         @Override
@@ -219,20 +237,21 @@ final class DeliveredEffects implements Closeable {
             End at = ends.get(home);
             String fields = fieldsOf(found, home, discarded ? Origin.DISCARDED : origin);
             if (at == null || isMail(effect.value())) {
-                lines.add(fields, found.root().repeats() == Repeats.NO ? Advice.REVERSE : Advice.MANUAL, null);
+                lines.add(fields, found.root().repeats() == Repeats.NO ? Advice.REVERSE : Advice.MANUAL);
                 return;
             }
             boolean pending = origin == Origin.PENDING;
             if (pending && (found.outcome() == Outcome.UNKNOWN || found.outcome() == Outcome.GIVEN_UP)) {
-                lines.add(fields, Advice.NONE, null);
+                lines.add(fields, Advice.NONE);
                 return;
             }
-            boolean fits = found.result() == null || found.result().size() <= RESULT_BYTES_MAX;
             // It takes the place of the replaced one among equal outcomes.
             ListedOutcome replaced = found.replaces();
             UUID own = ListedOutcome.ofPending(effect);
             ListedOutcome outcome = new ListedOutcome(
-                    at.group(),
+                    found.owner().length == 0
+                            ? ""
+                            : CellKeys.namesOf(found.owner()).get(1),
                     at.index(),
                     effect.id(),
                     replaced == null ? effect.id() : replaced.id(),
@@ -241,13 +260,20 @@ final class DeliveredEffects implements Closeable {
                     pending ? own : ListedOutcome.similarityOf(effect.key(), effect.value()),
                     pending ? own : ListedOutcome.emitterOf(found.owner(), effect.value()),
                     sinceCut(at, effect.elapsedMillis(), effect.timeMillis()),
-                    fits && found.outcome() == Outcome.COMPLETED ? Certainty.COMPLETED : Certainty.UNKNOWN,
-                    fits ? found.result() : null);
+                    found.outcome() == Outcome.COMPLETED ? Certainty.COMPLETED : Certainty.UNKNOWN,
+                    found.result());
             Source.Dependency sender = found.root().sender();
             if (sender == null) {
-                lines.add(fields, outcome, pending ? Repeats.YES : found.root().repeats());
+                add(
+                        fields,
+                        at.log(),
+                        outcome,
+                        pending ? Repeats.YES : found.root().repeats());
             } else {
-                lines.postpone(fields, "sent " + outcome.text() + " " + sender.group() + " " + sender.index());
+                lines.postpone(
+                        fields,
+                        "sent " + Base64.getEncoder().encodeToString(outcome.bytes()) + " " + sender.group() + " "
+                                + sender.index() + " " + at.log());
             }
         }
 
@@ -314,7 +340,7 @@ final class DeliveredEffects implements Closeable {
             ObjectNode line = lineOf(group, ManagedState.Timer.idOf(timer.key()), Origin.DISCARDED, Outcome.DISCARDED)
                     .put("timer", true)
                     .put("discarded", ArchiveTimes.format(timeMillis));
-            lines.add(values.show(timer.command(), line).toString(), Advice.MANUAL, null);
+            lines.add(values.show(timer.command(), line).toString(), Advice.MANUAL);
         }
 
         private void due(ManagedState.Timer timer, Work work) {
@@ -328,26 +354,6 @@ final class DeliveredEffects implements Closeable {
             lines.postpone(values.show(timer.command(), line).toString(), work.note());
         }
 
-        /** This restore undoes the storing of an earlier list. That of a later timeline has other lines already. */
-        @Override
-        public void stored(ListedOutcome outcome) {
-            if (afterCut && end != null) {
-                long earlier =
-                        replay.state().time().elapsedMillis() - end.time().elapsedMillis();
-                boolean known = outcome.certainty() != Certainty.UNKNOWN;
-                lines.add(
-                        lineOf(
-                                        group,
-                                        outcome.id().toString(),
-                                        Origin.UNKNOWN,
-                                        known ? Outcome.COMPLETED : Outcome.UNKNOWN)
-                                .put("earlierList", true)
-                                .toString(),
-                        outcome.certainty() == Certainty.REPEATS ? Advice.AUTOMATIC : Advice.DECIDE,
-                        outcome.forRestoreOf(end.group(), end.index(), earlier));
-            }
-        }
-
         @Override
         public void command() {
             commands++;
@@ -357,6 +363,37 @@ final class DeliveredEffects implements Closeable {
         public void purged(long timeMillis) {
             purgedMillis = Math.max(purgedMillis, timeMillis);
         }
+    }
+
+    /** Adds an effect that the restored group can recognize. */
+    private void add(String fields, int log, ListedOutcome outcome, Repeats repeats) {
+        if (repeats == Repeats.NO) {
+            lines.add(fields, Advice.REVERSE);
+            return;
+        }
+        boolean certain = repeats == Repeats.YES && outcome.certainty() == Certainty.COMPLETED;
+        lines.add(fields, certain ? Advice.AUTOMATIC : Advice.DECIDE);
+        outcomes.add(log, Row.DELETED, (certain ? outcome.with(Certainty.REPEATS) : outcome).bytes(), 0);
+        spanMillis = Math.max(spanMillis, outcome.afterMillis());
+        outcomeCount++;
+    }
+
+    /** Whether the restored service may repeat an effect, once all intervals are listed. */
+    boolean mayRepeat() {
+        return outcomeCount > 0 || uncoveredMillis >= 0 || unheldMillis < Long.MAX_VALUE;
+    }
+
+    /** Gives the backup of a log its outcomes. The logs must come in their order. */
+    void storeIn(LogReplay backup, int log, String group) {
+        End end = Objects.requireNonNull(ends.get(group));
+        backup.storeOutcomes(
+                new UndoneTime(
+                        end.index(),
+                        spanMillis,
+                        uncoveredMillis,
+                        unheldMillis,
+                        end.time().clockMillis()),
+                outcomes.valuesOf(log));
     }
 
     private static boolean isMail(Encoded effect) {
@@ -402,8 +439,9 @@ final class DeliveredEffects implements Closeable {
         }
         lines.resume(this::addPostponed);
         if (uncoveredMillis >= 0) {
-            new TreeMap<>(ends).forEach(this::addUncovered);
+            new TreeSet<>(ends.keySet()).forEach(this::addUncovered);
         }
+        outcomes.sort();
         warn(last, warnings);
         return last;
     }
@@ -434,7 +472,8 @@ final class DeliveredEffects implements Closeable {
         if (words.get(0).equals("sent")) {
             Source.Dependency sender =
                     new Source.Dependency(UUID.fromString(words.get(2)), Long.parseLong(words.get(3)));
-            lines.add(fields, Objects.requireNonNull(ListedOutcome.parse(words.get(1))), origins.resolve(sender));
+            ListedOutcome outcome = ListedOutcome.of(Base64.getDecoder().decode(words.get(1)));
+            add(fields, Integer.parseInt(words.get(4)), outcome, origins.resolve(sender));
             return;
         }
         Work work = Work.of(words);
@@ -443,34 +482,27 @@ final class DeliveredEffects implements Closeable {
         long uncovered = damaged || interval == gapsMillis.size()
                 ? work.horizonMillis()
                 : gapsMillis.get(interval) + CLOCK_MILLIS;
-        if (work.dueInMillis() > uncovered || (work.held() && !damaged && !mayBeReleased.contains(interval))) {
+        if (work.held() && !damaged && !mayBeReleased.contains(interval)) {
+            return;
+        }
+        if (damaged || interval == gapsMillis.size()) {
+            unheldMillis = Math.min(unheldMillis, work.afterMillis() + Math.max(0, work.dueInMillis()));
+        }
+        if (work.dueInMillis() > uncovered) {
             return;
         }
         uncoveredMillis = Math.max(uncoveredMillis, work.afterMillis() + Math.max(0, uncovered));
         if (!fields.isEmpty()) {
             dueTimers++;
-            lines.add(fields, Advice.DECIDE, null);
+            lines.add(fields, Advice.DECIDE);
         }
     }
 
-    private void addUncovered(String group, End end) {
-        ListedOutcome outcome = ListedOutcome.uncovered(end.group(), end.index(), uncoveredMillis);
-        ObjectNode line = lineOf(group, outcome.id().toString(), Origin.UNKNOWN, Outcome.UNKNOWN);
-        lines.add(line.put("uncovered", true).toString(), Advice.DECIDE, outcome);
-    }
-
-    /**
-     * Ends the list with the name of its backup.
-     *
-     * @param evenIfEmpty whether a list without effects gets a line for that
-     */
-    void end(boolean evenIfEmpty) {
-        TreeMap<String, End> sorted = new TreeMap<>(ends);
-        ObjectNode more = Output.object();
-        ObjectNode cuts = more.putObject("end");
-        sorted.forEach((group, end) ->
-                cuts.put(group, ListedOutcome.naming(end.group(), end.index()).text()));
-        lines.end(more, evenIfEmpty ? Output.object().put("group", sorted.firstKey()) : null);
+    private void addUncovered(String group) {
+        UUID id = UUID.nameUUIDFromBytes((group + " " + uncoveredMillis).getBytes(StandardCharsets.UTF_8));
+        ObjectNode line = lineOf(group, id.toString(), Origin.UNKNOWN, Outcome.UNKNOWN);
+        lines.add(
+                line.put("uncovered", true).put("afterMillis", uncoveredMillis).toString(), Advice.DECIDE);
     }
 
     private static ObjectNode lineOf(String group, String id, Origin origin, Outcome outcome) {
@@ -512,8 +544,10 @@ final class DeliveredEffects implements Closeable {
         return counts.values().stream().mapToLong(Long::longValue).sum() - count(Origin.DISCARDED);
     }
 
-    /** Prints what the restore discards, and what it cannot undo. */
-    void print(Output output, Instant until, Path list) {
+    /**
+     * Prints what the restore discards, and what it cannot undo. {@code stored} says whether the backup has outcomes.
+     */
+    void print(Output output, Instant until, Path list, boolean stored) {
         output.line("Accepted commands of callers that the backup lacks: %,d.", commands);
         output.line(
                 "Effects delivered after that time, until the archive ends at %s: %,d.",
@@ -534,9 +568,13 @@ final class DeliveredEffects implements Closeable {
         if (Arrays.stream(Advice.values()).anyMatch(advice -> lines.count(advice) > 0)) {
             output.line("They are listed in %s, each with its outcome and advice:", list);
         }
-        advise(output, Advice.AUTOMATIC, "\"release --outcomes\" keeps them from being delivered again.");
-        advise(output, Advice.DECIDE, "after \"release --outcomes\", a repetition waits for your decision.");
-        if (uncoveredMillis >= 0) {
+        String repeated = "the backup lacks their outcomes, so they are delivered again unless you discard them.";
+        advise(
+                output,
+                Advice.AUTOMATIC,
+                stored ? "the backup has their outcomes, so they are not delivered again." : repeated);
+        advise(output, Advice.DECIDE, stored ? "a repetition waits for your decision." : repeated);
+        if (stored && uncoveredMillis >= 0) {
             output.line("    So does any unlisted effect, except a caller's, for as long as the archive lacks.");
         }
         advise(output, Advice.REVERSE, "the restored state does not know of them, so reverse them if necessary.");
@@ -573,6 +611,8 @@ final class DeliveredEffects implements Closeable {
 
     @Override
     public void close() throws IOException {
-        lines.close();
+        try (outcomes) {
+            lines.close();
+        }
     }
 }

@@ -2,11 +2,6 @@ package io.murmuration.tool.data;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmuration.core.apply.rows.ListedOutcome;
-import io.murmuration.core.apply.rows.ListedOutcome.Certainty;
-import io.murmuration.data.archive.Origins.Repeats;
-import io.murmuration.tool.cli.Output;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -18,7 +13,6 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /** Writes the lines of a list of effects, each with its advice. Not thread-safe. */
 final class EffectLines implements Closeable {
@@ -45,54 +39,16 @@ final class EffectLines implements Closeable {
     private final Writer postponed;
     private final Map<Advice, Long> counts = new EnumMap<>(Advice.class);
 
-    /** The newest line, which is not written yet. */
-    private @Nullable String last;
-
     EffectLines(Path file) throws IOException {
         out = Files.newBufferedWriter(file);
         postponedFile = Staging.newFile(file.resolveSibling(file.getFileName() + ".postponed"));
         postponed = Files.newBufferedWriter(postponedFile);
     }
 
-    /** Adds an effect that the restored group can recognize. */
-    void add(String fields, ListedOutcome outcome, Repeats repeats) {
-        if (repeats == Repeats.NO) {
-            add(fields, Advice.REVERSE, null);
-        } else if (repeats == Repeats.YES && outcome.certainty() == Certainty.COMPLETED) {
-            add(fields, Advice.AUTOMATIC, outcome.with(Certainty.REPEATS));
-        } else {
-            add(fields, Advice.DECIDE, outcome);
-        }
-    }
-
     /** {@code fields} is a JSON object, which is not parsed again because a value may exceed a parser's limits. */
-    void add(String fields, Advice advice, @Nullable ListedOutcome outcome) {
+    void add(String fields, Advice advice) {
         counts.merge(advice, 1L, Long::sum);
-        ObjectNode more = Output.object().put("advice", advice.label());
-        if (outcome != null) {
-            more.put("match", outcome.text());
-        }
-        if (last != null) {
-            write(out, last);
-        }
-        last = joined(fields, more);
-    }
-
-    private static String joined(String fields, ObjectNode more) {
-        return fields.substring(0, fields.length() - 1) + "," + more.toString().substring(1);
-    }
-
-    /**
-     * Adds fields to the last line, so that a copy which was cut off can be told. Scripts take each line for an effect.
-     *
-     * @param ifEmpty the fields of the line that an empty list gets for this, or null to leave that empty
-     */
-    void end(ObjectNode more, @Nullable ObjectNode ifEmpty) {
-        if (last != null) {
-            write(out, joined(last, more));
-        } else if (ifEmpty != null) {
-            write(out, joined(ifEmpty.put("advice", Advice.NONE.label()).toString(), more));
-        }
+        write(out, fields.substring(0, fields.length() - 1) + ",\"advice\":\"" + advice.label() + "\"}");
     }
 
     /** Keeps a line on disk until {@link #resume}, with a note of one line. */

@@ -6,6 +6,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.table.Row;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.Incarnations;
@@ -33,6 +34,11 @@ sealed interface Item {
 
         /** {@code origin} says where the item was read, for an error that shows only later. */
         void accept(int shard, Item item, long origin) throws IOException;
+
+        /** Receives a row about the effects that a restore has undone. Returns whether it keeps what that means. */
+        default boolean keepsOutcomes(int shard, Row row) {
+            return false;
+        }
 
         /** Follows the items if they have changes of the state for which there are no events. */
         default void stateWasEdited() {}

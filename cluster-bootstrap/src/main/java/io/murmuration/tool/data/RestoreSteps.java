@@ -16,13 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param dataDirectory that of each new node, with {@value #NODE} for its name; null for one beside the backup
  * @param connection the options with which a command reaches the nodes
- * @param staysBelowLevel8 whether the nodes are known not to activate that feature level
  */
-record RestoreSteps(
-        TimeRestore.Written written,
-        @Nullable String dataDirectory,
-        List<String> connection,
-        boolean staysBelowLevel8) {
+record RestoreSteps(TimeRestore.Written written, @Nullable String dataDirectory, List<String> connection) {
     static final String NODE = "{node}";
     static final List<String> HOLD_OPTION = List.of("--hold", "timers,effects,projections");
 
@@ -65,29 +60,30 @@ record RestoreSteps(
 
     private List<Step> steps() {
         List<Step> steps = new ArrayList<>(List.of(stop(), restore(), start(), review()));
-        String manually = "compare the held work with " + absolute(written.list()) + ", as \"Below feature level 8\" in"
-                + " docs/operations/undo.md describes";
-        if (staysBelowLevel8 && !written.storesHold()) {
-            steps.add(new Step("compare", "Before anything is released, " + manually + ".", List.of()));
-        } else {
-            String text =
-                    (written.held() ? "Release the work, and let the callers return." : "Store the list of effects.")
-                            + " With the list, the service does not deliver an effect a second time"
-                            + (written.storesHold()
-                                    ? ":"
-                                    : ". If the nodes stay below feature level 8, " + manually + " instead:");
-            List<String> options = List.of(
-                    "--outcomes",
-                    written.listIsEmpty() ? "none" : absolute(written.list()),
-                    "--confirm",
-                    written.layout().name());
-            steps.add(new Step("release", text, List.of(remote("release", options))));
+        if (!written.hasOutcomes()) {
+            steps.add(new Step(
+                    "compare",
+                    "The backup lacks the outcomes of the effects. Before any release, compare the held work with "
+                            + absolute(written.list())
+                            + ", as \"Below feature level 8\" in docs/operations/undo.md describes.",
+                    List.of()));
         }
         if (!written.held()) {
             steps.add(new Step(
                     "restart",
-                    "Only then restart the nodes without --hold, which releases the work, and let the callers return.",
+                    "Only then restart the nodes without --hold"
+                            + (written.holdsAny() ? "." : ", which releases the work, and let the callers return."),
                     List.of()));
+        }
+        if (written.holdsAny()) {
+            steps.add(new Step(
+                    "release",
+                    "Release the work, and let the callers return"
+                            + (written.hasOutcomes()
+                                    ? ". No repetition is delivered, and a doubtful one waits for you:"
+                                    : ":"),
+                    List.of(remote(
+                            "release", List.of("--confirm", written.layout().name())))));
         }
         return steps;
     }
@@ -138,8 +134,8 @@ record RestoreSteps(
                         + (written.held()
                                 ? "The restored data holds timers, effects and projections:"
                                 : "The restored data is NOT held, so a single node without --hold (the setting"
-                                        + " murmuration.hold) repeats effects. Clients that run projections need it"
-                                        + " too:"),
+                                        + " murmuration.hold) does that work at once. Clients that run projections"
+                                        + " need it too:"),
                 lines);
     }
 

@@ -16,7 +16,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -115,6 +117,26 @@ final class Sorter implements Closeable {
         Entry entry = new Entry(run.head.shard, run.head.key, run.read(run.valueBytes), run.head.origin);
         run.advance();
         return entry;
+    }
+
+    /** Takes the values of a shard, after those of the earlier shards. */
+    Iterator<byte[]> valuesOf(int shard) {
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                Entry ahead = peek();
+                return ahead != null && ahead.shard == shard;
+            }
+
+            @Override
+            public byte[] next() {
+                try {
+                    return Objects.requireNonNull(Sorter.this.next()).value;
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        };
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.murmuration.tool.data;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.core.model.table.Row;
 import io.murmuration.tool.cli.Output;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -39,6 +40,11 @@ final class Tally implements Item.Sink {
             printedAt = System.nanoTime();
             progress.accept("Records so far: " + text() + ".");
         }
+    }
+
+    @Override
+    public boolean keepsOutcomes(int shard, Row row) {
+        return target.keepsOutcomes(shard, row);
     }
 
     @Override

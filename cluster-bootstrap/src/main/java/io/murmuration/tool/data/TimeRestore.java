@@ -43,6 +43,12 @@ public final class TimeRestore {
             description = "With --until, the history to use if the archive has several of that time.")
     private @Nullable String timeline;
 
+    @Option(
+            names = "--without-outcomes",
+            description = "With --until, leave the outcomes of the later effects out of the backup. A service that"
+                    + " starts from it delivers those effects again.")
+    private boolean withoutOutcomes;
+
     private final boolean isUndo;
 
     /** For {@code restore --until}. */
@@ -56,7 +62,12 @@ public final class TimeRestore {
     }
 
     private record Result(
-            Cut cut, CutBackup backup, DeliveredEffects effects, Instant listedUntil, List<String> warnings) {}
+            Cut cut,
+            CutBackup backup,
+            DeliveredEffects effects,
+            boolean hasOutcomes,
+            Instant listedUntil,
+            List<String> warnings) {}
 
     /**
      * What an undo will restore.
@@ -69,28 +80,29 @@ public final class TimeRestore {
     /**
      * A backup and its list of effects.
      *
-     * @param storesHold whether its feature level can store a hold
+     * @param hasOutcomes whether a service that starts from it recognizes the listed effects
      * @param held whether it starts with all work held
+     * @param holdsAny whether it starts with some work held
      */
     record Written(
             Path backup,
             Path list,
-            boolean listIsEmpty,
             Layout layout,
             Hosts hosts,
-            boolean storesHold,
+            boolean hasOutcomes,
             boolean held,
+            boolean holdsAny,
             ObjectNode json) {}
 
     /** Whether any of the options is given. */
     public boolean isRequested() {
-        return until != null || out != null || timeline != null;
+        return until != null || out != null || timeline != null || withoutOutcomes;
     }
 
     /** Runs {@code restore --until}. */
     public void run(Path archive, Output output) {
         Written written = writeBackup(archive, null, true, output);
-        new RestoreSteps(written, null, RestoreSteps.ANY_URL, false).report(output, written.json());
+        new RestoreSteps(written, null, RestoreSteps.ANY_URL).report(output, written.json());
         output.document(written.json());
     }
 
@@ -145,18 +157,18 @@ public final class TimeRestore {
                 staging.publish(backup, target);
                 print(result, target, effects, output);
                 if (!isUndo && result.effects().endsHeld()) {
-                    output.line("The archive ends during a hold. If that was released later, the list lacks effects.");
+                    output.line("The archive ends during a hold. If that was released later, outcomes are missing.");
                 }
                 Layout layout = ArchiveReader.layoutOf(interval.timeline());
                 ObjectNode json = json(result, target, effects);
                 return new Written(
                         target,
                         effects,
-                        Files.size(effects) == 0,
                         layout,
                         hosts,
-                        result.backup().storesHold,
+                        result.hasOutcomes(),
                         result.backup().held,
+                        result.backup().holdsAny,
                         json);
             }
         });
@@ -213,7 +225,10 @@ public final class TimeRestore {
             // Only an undo has seen that the archive reaches the present. Damage may hide what followed a hold.
             boolean endsWithLog = isUndo || reader.archive.problems().isEmpty();
             Interval listed = effects.addLaterIntervals(reader, cut, holdLasts && endsWithLog, warnings);
-            effects.end(isUndo);
+            boolean hasOutcomes = backup.storesHold && !withoutOutcomes;
+            if (hasOutcomes && effects.mayRepeat()) {
+                backup.addOutcomes(file, effects);
+            }
             reader.archive.problems().forEach(each -> warnings.add("The archive is damaged or incomplete: " + each));
             if (effects.count(Origin.DISCARDED) > 0) {
                 warnings.add("Timers and effects that an operator has discarded after the time can be pending again: "
@@ -230,7 +245,7 @@ public final class TimeRestore {
                             && stop.timeMillis() > cut.time().toEpochMilli())
                     .forEach(stop -> warnings.add(stop.group() + " ends with a later timestamp, because its leader's"
                             + " clock was ahead of the archiver's. That entry was committed before the time."));
-            return new Result(cut, backup, effects, listed.until(), warnings);
+            return new Result(cut, backup, effects, hasOutcomes, listed.until(), warnings);
         }
     }
 
@@ -247,7 +262,7 @@ public final class TimeRestore {
                 result.backup().stops.stream()
                         .map(stop -> Output.row(
                                 stop.group(), stop.index(), ArchiveTimes.format(stop.timeMillis()), stop.applied())));
-        result.effects().print(output, result.listedUntil(), list);
+        result.effects().print(output, result.listedUntil(), list, result.hasOutcomes());
         result.warnings().forEach(warning -> output.progress("Warning: " + warning));
     }
 
@@ -267,6 +282,7 @@ public final class TimeRestore {
         }
         ObjectNode effects = json.putObject("effects")
                 .put("file", list.toString())
+                .put("inBackup", result.hasOutcomes())
                 .put("until", ArchiveTimes.format(result.listedUntil()));
         result.effects().json(json, effects);
         result.warnings().forEach(json.putArray("warnings")::add);

@@ -202,14 +202,15 @@ public final class UndoCommand extends RemoteCommand {
                 && connection.urlCount() < written.hosts().names().size()) {
             options.add("--discover");
         }
-        new RestoreSteps(written, dataDirectory, options, reached && release == null).report(output, json);
+        new RestoreSteps(written, dataDirectory, options).report(output, json);
         ObjectNode old = json.putObject("oldService").put("reached", reached).put("held", release != null);
         if (release != null) {
             old.put("release", ShellWords.join(release));
             output.line("");
             output.line("The old service is held. To keep it instead, skip these steps, and run:");
             output.line("     %s", ShellWords.join(release));
-            output.line("That makes the list of effects out of date, so a later undo must begin with this command.");
+            output.line(
+                    "Then delete the backup, which lacks the outcomes of later effects and would deliver them again.");
         }
         output.document(json);
     }

@@ -130,7 +130,8 @@ public final class RestoreCommand implements Callable<Integer> {
 
     private void requireOnlyTimeOptions() {
         for (OptionSpec given : spec.commandLine().getParseResult().matchedOptions()) {
-            if (!List.of("--until", "--out", "--timeline", "--json").contains(given.longestName())) {
+            if (!List.of("--until", "--out", "--timeline", "--without-outcomes", "--json")
+                    .contains(given.longestName())) {
                 throw CommandException.unusable(given.longestName() + " does not go with --until, --out or --timeline."
                         + " First run murmuration restore ARCHIVE --until TIME --out BACKUP once. Then restore that"
                         + " backup for each member, with the other options.");
@@ -307,8 +308,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     + " timers,effects,projections (the setting murmuration.hold).");
         }
         if (holds.stream().anyMatch(work -> !work.isEmpty())) {
-            output.line("The backup has a stored hold, so that work waits for murmuration release. After an undo, use"
-                    + " the command that it has printed, with --outcomes, so that no effect is delivered twice.");
+            output.line("The backup has a stored hold, so that work waits for murmuration release.");
         }
     }
 

@@ -251,13 +251,6 @@ public final class ManagementAccessTest {
                     .build();
             plain.send(twoLines, HttpResponse.BodyHandlers.discarding());
             assertThat(log.list.toString()).contains("body={\"a\\u2028b\":1} by=token:bob from=127.0.0.1");
-
-            HttpRequest results = request("/murmuration/stores/shop/outcomes")
-                    .headers("Content-Type", "application/json", "Authorization", "Bearer " + READER)
-                    .POST(HttpRequest.BodyPublishers.ofString("{\"outcomes\": \"personal\"}"))
-                    .build();
-            plain.send(results, HttpResponse.BodyHandlers.discarding());
-            assertThat(log.list.toString()).contains("/outcomes body=- by=token:bob");
         } finally {
             logger.detachAppender(log);
         }

@@ -38,43 +38,49 @@ final class RestoreStepsTest {
 
     @Test
     void eachMemberGetsItsOwnCommandQuotedForAShell() {
-        assertThat(print(true, true, false))
+        assertThat(print(true, true, true))
                 .contains(
                         "murmuration restore '/it'\\''s/$x' --data-dir /data/b --node b --members a,b"
                                 + " --zones 'a=east 1'\n",
                         "b: --data-dir /data/b -Dmurmuration.bootstrap-mode=never\n",
-                        "murmuration release --service shop --outcomes /list --confirm shop --url URL\n")
+                        "murmuration release --service shop --confirm shop --url URL\n")
                 .doesNotContain("--hold");
         assertThat(json.findValuesAsText("step")).containsExactly("stop", "restore", "start", "review", "release");
         assertThat(json.at("/steps/1/lines/0/words/2").asText()).isEqualTo("/it's/$x");
     }
 
     @Test
-    void aBackupThatIsNotHeldStartsWithTheSettingUntilTheListIsStored() {
+    void aBackupThatIsNotHeldStartsWithTheSettingAndNeedsNoRelease() {
         assertThat(print(true, false, false).lines().filter(line -> line.contains(": --data-dir")))
                 .hasSize(2)
                 .allMatch(line -> line.endsWith("--hold timers,effects,projections"));
-        assertThat(json.findValuesAsText("step")).endsWith("release", "restart");
+        assertThat(json.findValuesAsText("step")).endsWith("review", "restart");
     }
 
     @Test
     void nodesBelowLevel8AreGivenNoCommandThatNeedsIt() {
-        assertThat(print(false, false, true)).contains("--hold timers").doesNotContain("murmuration release");
+        assertThat(print(false, false, false)).contains("--hold timers").doesNotContain("murmuration release");
         assertThat(json.findValuesAsText("step")).endsWith("compare", "restart");
+    }
+
+    @Test
+    void aHoldOfSomeWorkIsReleasedAfterTheRestart() {
+        assertThat(print(true, false, true)).contains("--hold timers");
+        assertThat(json.findValuesAsText("step")).endsWith("review", "restart", "release");
     }
 
     private static Hosts hosts() {
         return Hosts.of(new ServicePlacement("shop", 3, true, null, 0, 0, List.of(), NODES, List.of(), List.of()));
     }
 
-    private String print(boolean storesHold, boolean held, boolean staysBelowLevel8) {
+    private String print(boolean hasOutcomes, boolean held, boolean holdsAny) {
         Printer printer = new Printer();
         StringWriter text = new StringWriter();
         new CommandLine(printer).setOut(new PrintWriter(text, true));
         Layout layout = new Layout("shop", 2, 2, Partitions.NONE);
         var written = new TimeRestore.Written(
-                Path.of("/it's/$x"), Path.of("/list"), false, layout, hosts(), storesHold, held, json);
-        new RestoreSteps(written, "/data/{node}", RestoreSteps.ANY_URL, staysBelowLevel8).report(printer.output, json);
+                Path.of("/it's/$x"), Path.of("/list"), layout, hosts(), hasOutcomes, held, holdsAny, json);
+        new RestoreSteps(written, "/data/{node}", RestoreSteps.ANY_URL).report(printer.output, json);
         return text.toString();
     }
 }

@@ -13,9 +13,6 @@ public interface HoldAccess extends FeedAccess {
     /** Logs a hold or a release in a shard. */
     CompletionStage<Void> changeHold(int shard, boolean holds, Set<HeldWork> work, Duration timeout);
 
-    /** Stores outcomes from the list of a restore in a shard. Their texts are separated by spaces. */
-    CompletionStage<Void> storeOutcomes(int shard, String texts, Duration timeout);
-
     /** Reads a shard's hold linearizably. */
     CompletionStage<Reading> readHold(int shard, Duration timeout);
 

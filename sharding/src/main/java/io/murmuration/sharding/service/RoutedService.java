@@ -421,11 +421,6 @@ public final class RoutedService implements ShardedService, HoldAccess, DataAcce
     }
 
     @Override
-    public CompletionStage<Void> storeOutcomes(int shard, String texts, Duration timeout) {
-        return slots.get(shard).call(timeout, (client, left) -> ((HoldAccess) client).storeOutcomes(0, texts, left));
-    }
-
-    @Override
     public CompletionStage<HoldAccess.Reading> readHold(int shard, Duration timeout) {
         return slots.get(shard).call(timeout, (client, left) -> ((HoldAccess) client).readHold(0, left));
     }

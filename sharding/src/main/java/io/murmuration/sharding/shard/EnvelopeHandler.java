@@ -37,9 +37,9 @@ final class EnvelopeHandler implements EffectHandler<Envelope<?>>, FromEntry.Han
     }
 
     @Override
-    public CompletionStage<FromEntry.Logged<Envelope.Receipt>> send(Object effect, UUID group, long index) {
+    public CompletionStage<FromEntry.Logged<Envelope.Receipt>> send(Object effect, UUID group, long index, int origin) {
         Envelope<?> envelope = (Envelope<?>) effect;
-        return ask(envelope.target(), new FromEntry<>(group, index, envelope), FromEntry.Logged::reply);
+        return ask(envelope.target(), new FromEntry<>(group, index, origin, envelope), FromEntry.Logged::reply);
     }
 
     private <R> CompletionStage<R> ask(int target, Command<R> command, Function<R, Envelope.Receipt> receipt) {

@@ -7,8 +7,9 @@ final class OutcomeMutants {
     private static final String RULE = "continuous backup";
     private static final String LIST = "data/archive/LaterEffects.java";
     private static final String ROWS = "core/apply/rows/ListedOutcomes.java";
+    private static final String SUMMARY = "core/apply/rows/OutcomeSummary.java";
     private static final String TEST = "io.murmuration.testkit.sim.node.ListedOutcomesTest#";
-    private static final String ONCE = TEST + "eachOutcomeStandsForOneEffectThroughRestartsAndRepeatedUploads";
+    private static final String ONCE = TEST + "eachOutcomeStandsForOneEffectThroughRestartsAndRepeatedUndos";
     private static final String NEW = TEST + "aDecisionForAllCompletesNothingThatMayFollowFromANewCommand";
     private static final String LATE = TEST + "anOutcomeWithoutARepetitionSkipsNoLaterEffectAndExpires";
 
@@ -31,14 +32,11 @@ final class OutcomeMutants {
                 Mutant.of("outcome is not used up", RULE, "later periods are never charged")
                         .patch("core/apply/ManagedTables.java", "outcomes.removed(effect, now.elapsedMillis());", "")
                         .caughtByUnitTest(ONCE),
-                Mutant.of("outcome is stored twice", RULE, "a repeated release skips another charge")
-                        .patch(ROWS, " && rows.get(key(STORED, outcome.id())) == null", "")
+                Mutant.of("outcome is stored twice", RULE, "a second undo skips another charge")
+                        .patch(ROWS, "rows.get(key(STORED, outcome.id())) != null", "false")
                         .caughtByUnitTest(ONCE),
-                Mutant.of("expired outcome is stored again", RULE, "an old list skips a new charge")
-                        .patch(ROWS, "outcome.index() > summary().expiredIndex && ", "")
-                        .caughtByUnitTest(LATE),
                 Mutant.of("outcome waits for ever", RULE, "a later charge with an equal value is skipped")
-                        .patch(ROWS, "certain && expected && equal", "certain && equal")
+                        .patch(ROWS, "|| !isWithin(effect, outcome.afterMillis())", "")
                         .caughtByUnitTest(LATE),
                 Mutant.of("two effects take one outcome", RULE, "a new period is never charged")
                         .patch("core/apply/leader/Deliveries.java", " && claims(head, match.outcome())", "")
@@ -47,13 +45,25 @@ final class OutcomeMutants {
                         .patch("core/apply/OutcomeEntries.java", "roots.ofTimer(fired)", "Root.BACKUP")
                         .caughtByUnitTest(NEW),
                 Mutant.of("decision covers other shards' commands", RULE, "a new order is never charged")
-                        .patch(ROWS, "effect.index() <= now.standingIndex", "true")
+                        .patch(ROWS, "!root.after(outcome.cut()).isRestored()", "false")
                         .caughtByUnitTest(NEW),
+                Mutant.of("origin is lost in the receiver", RULE, "a new order takes an old receipt")
+                        .patch(
+                                "core/apply/rows/WorkRoots.java",
+                                "case CALLER -> new Root(Kind.CALLER",
+                                "case CALLER -> new Root(Kind.RELAYED")
+                        .caughtByUnitTest(TEST + "theOriginOfAnotherShardsCommandDecidesWhetherItsEffectRepeats"),
+                Mutant.of("origin is guessed after the expiry", RULE, "a new order takes an old receipt")
+                        .patch(ROWS, " || !isCompared(sent)", "")
+                        .caughtByUnitTest(TEST + "aShardKnowsTheOriginOfWhatItSendsUntilItsListExpires"),
+                Mutant.of("old service stops with its backup", RULE, "its last periods are charged twice")
+                        .patch(SUMMARY, "ranMillis >= unheldMillis", "false")
+                        .caughtByUnitTest(TEST + "anOldServiceThatWasNotHeldMayHaveRunUntilTheRestoredOneStarts"),
                 Mutant.of("expiry covers other shards' commands", RULE, "a late decision ships twice")
                         .patch(ROWS, "now.unused > 0 && millis <= now.shownUntilMillis", "false")
                         .caughtByUnitTest(TEST + "aRepetitionThatAnotherShardCausesAfterTheExpiryWaits"),
                 Mutant.of("caller's work stays new to a second undo", RULE, "a subscription is charged twice")
-                        .patch(ROWS, "now.cut = Math.max(now.cut, each.cut());", "")
+                        .patch(SUMMARY, "cut = Math.max(cut, undone.cut());", "")
                         .caughtByUnitTest(TEST + "aSecondUndoRecognizesWhatCallersHaveBegunSinceTheFirst"),
                 Mutant.of("new run takes a skipped run's outcome", RULE, "a daily job does nothing for days")
                         .patch(ROWS, " && root.clockIndex() <= outcome.cut()", "")

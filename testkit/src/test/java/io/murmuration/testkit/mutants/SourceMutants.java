@@ -13,7 +13,7 @@ final class SourceMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("receiver names an earlier entry", RULE, "a cut keeps a credit without its debit")
-                        .patch(RUNNER, "attempt.group(), effect.index())", "attempt.group(), effect.index() - 1)")
+                        .patch(RUNNER, "effect.index(), attempt.origin()", "effect.index() - 1, attempt.origin()")
                         .withShards("LOSS")
                         .caughtBy("TRUE_SOURCE"),
                 Mutant.of("completion names an earlier entry", RULE, "a cut keeps a completion without its credit")

@@ -9,9 +9,16 @@ import java.util.concurrent.CompletionStage;
  *
  * @param group the sender's id
  * @param index that of the sending entry
+ * @param origin the code of the command's {@code Source.Origin}
  * @param command what the receiver logs
  */
-public record FromEntry<R>(UUID group, long index, Command<R> command) implements Command<FromEntry.Logged<R>> {
+public record FromEntry<R>(UUID group, long index, int origin, Command<R> command)
+        implements Command<FromEntry.Logged<R>> {
+    /** For a command whose origin is unknown. */
+    public FromEntry(UUID group, long index, Command<R> command) {
+        this(group, index, 0, command);
+    }
+
     /**
      * The command's outcome.
      *
@@ -24,6 +31,6 @@ public record FromEntry<R>(UUID group, long index, Command<R> command) implement
     /** An effect handler that delivers commands in this way, so that each completion names the receiving entry. */
     public interface Handler {
         /** Is called in place of the handler's usual method, with the entry that has emitted the effect. */
-        CompletionStage<? extends Logged<?>> send(Object effect, UUID group, long index);
+        CompletionStage<? extends Logged<?>> send(Object effect, UUID group, long index, int origin);
     }
 }

@@ -249,7 +249,11 @@ public final class EffectRunner {
             return wanted.containsKey(attempt.id())
                     ? Objects.requireNonNull(
                             handler instanceof FromEntry.Handler sender
-                                    ? sender.send(value, attempt.group(), effect.index())
+                                    ? sender.send(
+                                            value,
+                                            attempt.group(),
+                                            effect.index(),
+                                            attempt.origin().code())
                                     : handler.handle(value, delivery),
                             "The handler returned null instead of a stage.")
                     : new CompletableFuture<>();

@@ -141,8 +141,7 @@ public final class SnapshotFormat {
         int inner = version(in);
         if (inner < WITH_MANAGED_STATE
                 || inner == WITH_HOLD
-                || (held & ~(HeldWork.bits(HeldWork.ALL) | StoredHold.AWAITS_LIST | StoredHold.RELEASES_LATE_TIMERS))
-                        != 0) {
+                || (held & ~(HeldWork.bits(HeldWork.ALL) | StoredHold.RELEASES_LATE_TIMERS)) != 0) {
             throw new MalformedException("The snapshot has the hold " + held + " before version " + inner + ".");
         }
         return held;

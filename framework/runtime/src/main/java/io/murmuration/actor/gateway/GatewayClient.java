@@ -270,11 +270,6 @@ public sealed class GatewayClient implements GroupClient, HoldAccess, DataAccess
         return submitter.submit(new SystemCommand(kind, HeldWork.words(work)), timeout);
     }
 
-    @Override
-    public CompletionStage<Void> storeOutcomes(int shard, String texts, Duration timeout) {
-        return submit(new SystemCommand(SystemCommand.Kind.STORE_OUTCOMES, texts), timeout);
-    }
-
     /** Logs an operator's command that the public API does not offer. */
     public CompletionStage<Void> submit(SystemCommand command, Duration timeout) {
         return submitter.submit(command, timeout);

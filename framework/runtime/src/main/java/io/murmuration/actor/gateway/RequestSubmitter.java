@@ -115,7 +115,11 @@ public final class RequestSubmitter {
         }
         Command<?> any = command;
         return any instanceof FromEntry<?> sent
-                ? ask(new Source.Dependency(sent.group(), sent.index()), key, sent.command(), timeout)
+                ? ask(
+                        new Source.Dependency(sent.group(), sent.index(), Source.Origin.of(sent.origin())),
+                        key,
+                        sent.command(),
+                        timeout)
                 : ask(null, key, command, timeout);
     }
 

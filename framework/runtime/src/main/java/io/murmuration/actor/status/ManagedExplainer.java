@@ -104,9 +104,6 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                     + Remedy.release(HeldWork.words(stored).replace(",", ""))
                     + ", or for all shards of a service name that instead.");
         }
-        if (stored.contains(HeldWork.EFFECTS) || setting.contains(HeldWork.EFFECTS)) {
-            sentences.add("After a restore to a time, effects repeat unless the release has their list as --outcomes.");
-        }
         if (!setting.isEmpty()) {
             sentences.add("The setting of this node has " + HeldWork.words(setting)
                     + ", which a node without it does not hold. To release a kind, remove it from " + HeldWork.KEY

@@ -95,7 +95,7 @@ public record Cut(Interval interval, Instant time, Interval.Base base, List<Long
                 .indices();
     }
 
-    /** The entry of another shard that was committed before this one was proposed, or null. */
+    /** The entry of another shard that was committed before this one was proposed, without an origin, or null. */
     public static Source.@Nullable Dependency causeOf(Entry entry) {
         Payload payload = entry.payload().unevaluated();
         if (payload instanceof Payload.Aborted aborted) {
@@ -104,7 +104,9 @@ public record Cut(Interval interval, Instant time, Interval.Base base, List<Long
             payload = held.original();
         }
         if (payload instanceof Payload.Proposed proposed) {
-            return SourcedCommand.sourceOf(proposed.command()) instanceof Source.Dependency sender ? sender : null;
+            return SourcedCommand.sourceOf(proposed.command()) instanceof Source.Dependency sender
+                    ? new Source.Dependency(sender.group(), sender.index())
+                    : null;
         }
         return payload instanceof Payload.EffectCompleted completed ? completed.receiver() : null;
     }

@@ -88,9 +88,6 @@ public final class LaterEffects {
 
         default void discarded(ManagedState.Timer timer, long timeMillis) {}
 
-        /** The outcome of an earlier restore's list was stored. */
-        default void stored(ListedOutcome outcome) {}
-
         /** A caller's command was accepted. */
         default void command() {}
 
@@ -217,16 +214,6 @@ public final class LaterEffects {
                 ManagedState.Timer timer = managed.timers.named(command.target());
                 if (timer != null) {
                     listener.discarded(timer, timeMillis);
-                }
-            }
-            case STORE_OUTCOMES -> {
-                for (String word : command.target().split(" ", -1)) {
-                    ListedOutcome outcome = ListedOutcome.parse(word);
-                    if (outcome != null
-                            && managed.outcomes.isNew(outcome)
-                            && outcome.belongsTo(state.members().predecessors())) {
-                        listener.stored(outcome);
-                    }
                 }
             }
             case PURGE -> listener.purged(timeMillis);

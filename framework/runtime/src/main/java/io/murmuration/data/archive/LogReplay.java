@@ -8,8 +8,10 @@ import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.apply.Sessions;
-import io.murmuration.core.apply.StoredHold;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.rows.ListedOutcome;
+import io.murmuration.core.apply.rows.ListedOutcomes;
+import io.murmuration.core.apply.rows.UndoneTime;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Entry;
@@ -32,11 +34,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies one archived log to its base, with the code of a replica. It runs no fold, and keeps the rows on disk. Not
@@ -52,7 +56,10 @@ public final class LogReplay implements Closeable {
     private final Blueprint<?> blueprint;
     private final ScratchRows rows;
     private final AppliedState<?> state;
-    private final LogCursor cursor;
+
+    /** Null for a backup without a log. */
+    private final @Nullable LogCursor cursor;
+
     private final ArrayDeque<Entry> ahead = new ArrayDeque<>();
 
     /**
@@ -67,14 +74,25 @@ public final class LogReplay implements Closeable {
 
     /** Checks and loads a log's base. */
     public LogReplay(Interval interval, Interval.Base base, int log, Setup setup) throws IOException {
-        BackupInfo info = base.groups().get(log);
-        UUID id = interval.timeline().logs().get(log).groupId();
-        check(base, log);
-        this.cursor = interval.read(log, info.index());
+        this(
+                checked(base, log),
+                base.groups().get(log),
+                interval.timeline().logs().get(log).groupId(),
+                interval.read(log, base.groups().get(log).index()),
+                setup);
+    }
+
+    /** Loads a backup that a replay has written, so that it can get its {@linkplain #storeOutcomes outcomes}. */
+    public LogReplay(Path backup, BackupInfo info, Setup setup) throws IOException {
+        this(backup, info, UUID.fromString(info.groupId()), null, setup);
+    }
+
+    private LogReplay(Path file, BackupInfo info, UUID id, @Nullable LogCursor cursor, Setup setup) throws IOException {
+        this.cursor = cursor;
         this.blueprint = blueprint(info.group(), id, setup.machine(), setup);
         this.state = initial(blueprint);
         this.rows = new ScratchRows(setup.scratch(), setup.changesBytes());
-        try (BackupRows backup = new BackupRows(base.file(log))) {
+        try (BackupRows backup = new BackupRows(file)) {
             Snapshot head = backup.head();
             if (!backup.hasTable()) {
                 throw new NotRestorable(
@@ -88,6 +106,11 @@ public final class LogReplay implements Closeable {
             rows.close();
             throw e;
         }
+    }
+
+    private static Path checked(Interval.Base base, int log) throws IOException {
+        check(base, log);
+        return base.file(log);
     }
 
     private static <S> Blueprint<S> blueprint(String group, UUID id, StateMachine<S> machine, Setup setup) {
@@ -130,29 +153,51 @@ public final class LogReplay implements Closeable {
      * @param before receives each entry before it is applied
      */
     public void applyUntil(long index, Consumer<Entry> before) throws IOException {
-        while (state.applied().index() < index && (!ahead.isEmpty() || ahead.addAll(cursor.next()))) {
+        while (state.applied().index() < index && (!ahead.isEmpty() || ahead.addAll(cursor().next()))) {
             Entry entry = ahead.remove();
             before.accept(entry);
             state.fold(entry, null);
-            RowTable table = Objects.requireNonNull(state.table());
-            if (table.isFull()) {
-                rows.write(table);
-                state.trimTable();
-            }
+            writeIfFull();
             if (state.sessions().replyBytes() > REPLY_BYTES_MAX) {
                 state.evictReplies(0);
             }
         }
     }
 
+    private LogCursor cursor() {
+        return Objects.requireNonNull(cursor);
+    }
+
+    private void writeIfFull() {
+        RowTable table = Objects.requireNonNull(state.table());
+        if (table.isFull()) {
+            rows.write(table);
+            state.trimTable();
+        }
+    }
+
+    /** Gives the state the stored outcomes of the effects that its restore undoes. No entry may follow. */
+    public void storeOutcomes(UndoneTime undone, Iterator<byte[]> outcomes) {
+        ListedOutcomes stored = state.managed().outcomes;
+        // A table tells the changes that it has not written by their indices.
+        long index = state.applied().index();
+        state.rows().begin(++index);
+        stored.begin(undone, state.time().elapsedMillis());
+        while (outcomes.hasNext()) {
+            state.rows().begin(++index);
+            stored.store(ListedOutcome.of(outcomes.next()));
+            writeIfFull();
+        }
+    }
+
     /** See {@link LogCursor#timeBefore}. The entry must be the one that is being applied. */
     public Instant timeBefore(Entry entry) {
-        return cursor.timeBefore(entry);
+        return cursor().timeBefore(entry);
     }
 
     /** See {@link LogCursor#millisOf}. The entry must be the one that is being applied. */
     public long millisOf(Entry entry) {
-        return cursor.millisOf(entry);
+        return cursor().millisOf(entry);
     }
 
     /**
@@ -165,8 +210,8 @@ public final class LogReplay implements Closeable {
     }
 
     /**
-     * The same for a backup that also holds these kinds of work, and its effects until it has their list. The state's
-     * level must store a hold, unless there are none.
+     * The same for a backup that also holds these kinds of work. The state's level must store a hold, unless there are
+     * none.
      */
     public void writeSnapshot(EntryId last, Set<HeldWork> hold, OutputStream out) throws IOException {
         if (!hold.isEmpty() && !state.rules().storesHold()) {
@@ -181,10 +226,7 @@ public final class LogReplay implements Closeable {
                         0,
                         Sessions.Table.EMPTY,
                         EntityState.withoutTable(Objects.requireNonNull(state.state())),
-                        state.managed()
-                                .copy()
-                                .holding(HeldWork.bits(hold)
-                                        | (hold.contains(HeldWork.EFFECTS) ? StoredHold.AWAITS_LIST : 0)))
+                        state.managed().copy().holding(HeldWork.bits(hold)))
                 .encoded(blueprint.id(), blueprint.codec(), Long.MAX_VALUE);
         TableEnvelope envelope =
                 new TableEnvelope(table.size(), table.rowBytes(), "", SnapshotFormat.toBlocks(head, Long.MAX_VALUE));

@@ -1,20 +1,16 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.leader.TimerHold;
-import io.murmuration.core.apply.rows.ListedOutcome;
 import io.murmuration.core.apply.rows.ListedOutcomes;
 import io.murmuration.core.apply.rows.ListedOutcomes.Match;
 import io.murmuration.core.apply.rows.ListedOutcomes.Verdict;
 import io.murmuration.core.apply.rows.WorkRoots;
-import io.murmuration.core.apply.rows.WorkRoots.Kind;
 import io.murmuration.core.apply.rows.WorkRoots.Root;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.machine.internal.HeldWork;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
@@ -22,42 +18,9 @@ import java.util.Set;
 final class OutcomeEntries {
     private OutcomeEntries() {}
 
-    /** An outcome whose repetition may have been delivered already would stand for a later effect, so it is refused. */
-    static Reply store(String texts, AppliedState<?> state, LogTime now) {
-        ManagedTables tables = state.managed();
-        if (texts.isEmpty()) {
-            if (tables.hold.awaitsList() && tables.areRows()) {
-                tables.outcomes.begin(now.elapsedMillis());
-            }
-            tables.hold.listIsStored();
-            return Reply.Replied.VOID;
-        }
-        List<ListedOutcome> outcomes = new ArrayList<>();
-        for (String text : texts.split(" ", -1)) {
-            ListedOutcome outcome = ListedOutcome.parse(text);
-            if (outcome == null) {
-                return new Reply.Declined(
-                        "A field \"match\" of the list is malformed. Use the list as it was written.");
-            }
-            if (!tables.areRows() || !outcome.belongsTo(state.members().predecessors())) {
-                return new Reply.Declined("The group was not restored from the backup that the list belongs to."
-                        + " Use the URL of a restored node, and the list that was written with its backup."
-                        + " After a resharding it does not apply, so restore without --shards first.");
-            }
-            outcomes.add(outcome);
-        }
-        if (!tables.hold.kinds().contains(HeldWork.EFFECTS) && outcomes.stream().anyMatch(tables.outcomes::isNew)) {
-            return new Reply.Declined("The effects of the group are not held, so it may have repeated some"
-                    + " already, and their outcomes would then stand for later ones. Run \"murmuration hold\", delete"
-                    + " the field \"match\" from the lines of those that it has repeated, and repeat this command.");
-        }
-        tables.outcomes.store(outcomes, now.elapsedMillis());
-        return Reply.Replied.VOID;
-    }
-
-    static Reply complete(String id, ManagedTables tables, PreparedEntry next) {
+    static Reply complete(String id, ManagedTables tables) {
         if (id.isEmpty()) {
-            return decideAll(Verdict.COMPLETE, tables, next);
+            return decideAll(Verdict.COMPLETE, tables);
         }
         ManagedState.Effect effect = tables.effects.find(id);
         if (effect == null) {
@@ -79,9 +42,9 @@ final class OutcomeEntries {
         return Reply.Replied.VOID;
     }
 
-    static Reply decideAll(Verdict verdict, ManagedTables tables, PreparedEntry next) {
+    static Reply decideAll(Verdict verdict, ManagedTables tables) {
         if (tables.outcomes.isActive()) {
-            tables.outcomes.decideAll(verdict, next.index());
+            tables.outcomes.decideAll(verdict);
         }
         return Reply.Replied.VOID;
     }
@@ -96,8 +59,7 @@ final class OutcomeEntries {
 
     /** Notes what the work of a fold follows from, before it is performed. */
     static void folded(ManagedTables tables, PreparedEntry next, Change change) {
-        if (!tables.outcomes.appliesAt(next.time().elapsedMillis())
-                && !(tables.hold.awaitsList() && tables.areRows())) {
+        if (!tables.outcomes.appliesAt(next.time().elapsedMillis())) {
             return;
         }
         WorkRoots roots = tables.outcomes.roots;
@@ -108,8 +70,7 @@ final class OutcomeEntries {
         } else if (next.effect() != null) {
             root = roots.of(next.effect());
         } else if (next.payload() instanceof Payload.Proposed proposed) {
-            Kind kind = SourcedCommand.hasDependency(proposed.command()) ? Kind.OTHER_SHARD : Kind.CALLER;
-            root = new Root(kind, next.index(), 0);
+            root = Root.ofCommand(SourcedCommand.sourceOf(proposed.command()), next.index());
         }
         roots.folded(next.index(), root, fired, change.actions(), key -> tables.timers.get(key) != null);
     }
@@ -119,7 +80,7 @@ final class OutcomeEntries {
             Set<HeldWork> held = tables.hold.kinds();
             tables.outcomes.advance(
                     next.index(),
-                    next.time().elapsedMillis(),
+                    next.time(),
                     held.contains(HeldWork.TIMERS)
                             || held.contains(HeldWork.EFFECTS)
                             || tables.timers.countIn(TimerHold.QUEUE) > 0, // as a node's setting leaves them

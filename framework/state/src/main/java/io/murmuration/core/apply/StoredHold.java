@@ -11,35 +11,22 @@ import org.jspecify.annotations.Nullable;
  * not in snapshots, so an operator who finds no answer repeats the request. Not thread-safe.
  */
 public final class StoredHold {
-    /** In the stored form: the state is from an undo, and its effects stay held until it has the list. */
-    public static final int AWAITS_LIST = 8;
-
     /** In the stored form: an operator has released the timers that are implausibly late, and some are left. */
     public static final int RELEASES_LATE_TIMERS = 16;
 
     private Set<HeldWork> kinds;
-    private boolean awaitsList;
     private boolean releasesLateTimers;
     private long request;
     private Payload.@Nullable HoldReport report;
 
     StoredHold(int bits) {
         kinds = HeldWork.ofBits(bits);
-        awaitsList = (bits & AWAITS_LIST) != 0;
         releasesLateTimers = (bits & RELEASES_LATE_TIMERS) != 0;
     }
 
     /** The stored form. */
     int bits() {
-        return HeldWork.bits(kinds) | (awaitsList ? AWAITS_LIST : 0) | (releasesLateTimers ? RELEASES_LATE_TIMERS : 0);
-    }
-
-    boolean awaitsList() {
-        return awaitsList;
-    }
-
-    void listIsStored() {
-        awaitsList = false;
+        return HeldWork.bits(kinds) | (releasesLateTimers ? RELEASES_LATE_TIMERS : 0);
     }
 
     public boolean releasesLateTimers() {
@@ -71,12 +58,6 @@ public final class StoredHold {
             named = HeldWork.bits(HeldWork.parse(words));
         } catch (IllegalArgumentException malformed) {
             return new Reply.Declined("The kinds of work must be any of timers, effects and projections.");
-        }
-        if (!holds && awaitsList && HeldWork.ofBits(named).contains(HeldWork.EFFECTS)) {
-            return new Reply.Declined("The group was restored by an undo, and would deliver effects a second time."
-                    + " Add --outcomes with the file BACKUP.effects.jsonl. If that is lost, write it again with"
-                    + " restore, the same --until and the --timeline that the undo has printed. To accept the"
-                    + " repetitions, add --outcomes none.");
         }
         kinds = HeldWork.ofBits(holds ? HeldWork.bits(kinds) | named : HeldWork.bits(kinds) & ~named);
         request = index;

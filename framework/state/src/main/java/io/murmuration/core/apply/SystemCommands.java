@@ -24,9 +24,8 @@ final class SystemCommands {
             case REBUILD_INDEX -> SchemaEntries.rebuild(intervention.target(), state, next);
             case HOLD -> tables.hold.change(true, intervention.target(), next.index());
             case RELEASE -> release(intervention.target(), tables, next);
-            case STORE_OUTCOMES -> OutcomeEntries.store(intervention.target(), state, now);
-            case COMPLETE_EFFECT -> OutcomeEntries.complete(intervention.target(), tables, next);
-            case DELIVER_EFFECTS -> OutcomeEntries.decideAll(Verdict.DELIVER, tables, next);
+            case COMPLETE_EFFECT -> OutcomeEntries.complete(intervention.target(), tables);
+            case DELIVER_EFFECTS -> OutcomeEntries.decideAll(Verdict.DELIVER, tables);
             case RETRY_TIMER -> timer(intervention.target(), false, state, now);
             case DISCARD_TIMER -> timer(intervention.target(), true, state, now);
             case RETRY_TIMERS -> retryAll(tables, now);

@@ -7,16 +7,19 @@ import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.apply.rows.ListedOutcome;
 import io.murmuration.core.apply.rows.ListedOutcome.Certainty;
+import io.murmuration.core.apply.rows.ListedOutcomes;
+import io.murmuration.core.apply.rows.MovedOutcomes;
 import io.murmuration.core.apply.rows.RowEffects;
+import io.murmuration.core.apply.rows.UndoneTime;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.Fork;
 import io.murmuration.core.model.Payload;
-import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.request.Source;
+import io.murmuration.core.model.request.Source.Origin;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand.Kind;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -26,18 +29,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A restored leader recognizes the effects that the outside world has already. */
 class ListedOutcomesTest {
     private static final UUID OLD = new UUID(7, 7);
-    private static final long CUT = 0;
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     sealed interface Change {
@@ -72,6 +75,13 @@ class ListedOutcomesTest {
 
     private LoneLeader leader = restored(false);
     private final List<ListedOutcome> list = new ArrayList<>();
+    private long cut;
+
+    /** From the cut to the start of the restored group. */
+    private Duration ranOn = Duration.ZERO;
+
+    private long uncoveredMillis = -1;
+    private long unheldMillis = Long.MAX_VALUE;
 
     private static StateMachine<Entities<Integer>> machine(boolean renewalsThrow) {
         return Entities.startingFrom(0, Change.class, Change::key)
@@ -117,10 +127,6 @@ class ListedOutcomesTest {
 
     private static LoneLeader restored(boolean onDisk) {
         LoneLeader leader = new LoneLeader(MACHINE, FeatureLevel.BOUNDED_REPLIES, onDisk);
-        leader.commit(new Payload.MembersSet(leader.machine
-                .appliedState()
-                .members()
-                .withPredecessors(Predecessors.restoredFrom(OLD).withForks(List.of(new Fork(OLD, EntryId.NONE))))));
         leader.intervene(Kind.HOLD, "timers,effects");
         leader.results = effect -> effect instanceof Buy sent ? sent : null;
         return leader;
@@ -140,8 +146,8 @@ class ListedOutcomesTest {
             UUID replaces) {
         Encoded value = leader.codec.encode(effect);
         list.add(new ListedOutcome(
-                OLD,
-                CUT,
+                entity,
+                cut,
                 new UUID(0, list.size()),
                 replaces,
                 1,
@@ -163,8 +169,19 @@ class ListedOutcomesTest {
     }
 
     private void store(List<ListedOutcome> part) {
-        leader.intervene(
-                Kind.STORE_OUTCOMES, part.stream().map(ListedOutcome::text).collect(Collectors.joining(" ")));
+        store(part, MACHINE);
+    }
+
+    private void store(List<ListedOutcome> part, StateMachine<?> folds) {
+        List<ListedOutcome> outcomes = List.copyOf(part);
+        long span =
+                outcomes.stream().mapToLong(ListedOutcome::afterMillis).max().orElse(0);
+        long clock = leader.machine.appliedState().time().clockMillis();
+        UndoneTime undone = new UndoneTime(cut, span, uncoveredMillis, unheldMillis, clock - ranOn.toMillis());
+        leader.amend(folds, state -> {
+            state.managed().outcomes.begin(undone, state.time().elapsedMillis());
+            outcomes.forEach(state.managed().outcomes::store);
+        });
     }
 
     private void release() {
@@ -185,7 +202,7 @@ class ListedOutcomesTest {
     }
 
     @Test
-    void eachOutcomeStandsForOneEffectThroughRestartsAndRepeatedUploads() {
+    void eachOutcomeStandsForOneEffectThroughRestartsAndRepeatedUndos() {
         LongStream.rangeClosed(1, 6).forEach(this::runWithFaults);
     }
 
@@ -326,8 +343,6 @@ class ListedOutcomesTest {
         leader.skip(MINUTE.multipliedBy(5));
         assertThat(tables().outcomes.isActive()).isFalse();
 
-        leader.intervene(Kind.HOLD, "timers,effects");
-        release();
         leader.skip(Duration.ofMinutes(10));
         assertThat(leader.delivered).containsExactly(new Charge("ann", 10), new Charge("bob", 10));
     }
@@ -375,8 +390,8 @@ class ListedOutcomesTest {
     void aTimerThatWasSetAsideForLongIsStillCompared() {
         leader.ask(null, new Subscribe("ann", 10, 1, MINUTE));
         listCharge("ann", 10, Certainty.REPEATS);
-        leader.restart(machine(true));
-        release();
+        store(list, machine(true));
+        leader.intervene(Kind.RELEASE, "timers,effects");
         leader.skip(Duration.ofMinutes(70));
         assertThat(tables().timers.setAsideCount()).isOne();
 
@@ -395,7 +410,7 @@ class ListedOutcomesTest {
         leader.skip(Duration.ofHours(3));
         leader.intervene(Kind.HOLD, "timers,effects");
         UUID id = new UUID(1, 1);
-        store(List.of(new ListedOutcome(OLD, CUT, id, id, 1L << 30, id, id, id, 0, Certainty.UNKNOWN, null)));
+        store(List.of(new ListedOutcome("", cut, id, id, 1L << 30, id, id, id, 0, Certainty.UNKNOWN, null)));
         leader.intervene(Kind.RELEASE, "timers,effects");
 
         sendFromAnotherShard(new Buy("ann", 10));
@@ -410,14 +425,9 @@ class ListedOutcomesTest {
         release();
         leader.ask(null, new Subscribe("ann", 10, 2, MINUTE));
         leader.intervene(Kind.HOLD, "timers,effects");
-        UUID second = new UUID(8, 8);
-        EntryId cut = leader.machine.applied();
-        leader.commit(new Payload.MembersSet(leader.machine
-                .appliedState()
-                .members()
-                .withPredecessors(Predecessors.restoredFrom(second).withForks(List.of(new Fork(second, cut))))));
+        cut = leader.machine.applied().index();
         list("ann", new Charge("ann", 10), MINUTE, Certainty.REPEATS, new Charged("ann", "second"));
-        list.set(0, list.remove(1).forRestoreOf(second, cut.index(), 0));
+        list.removeFirst();
         release();
 
         leader.ask(null, new Order("ann", 10, Duration.ofMillis(1)));
@@ -468,7 +478,102 @@ class ListedOutcomesTest {
     }
 
     private void sendFromAnotherShard(Buy sent) {
-        leader.propose(SourcedCommand.wrap(new Source.Dependency(OLD, 1), leader.codec.encode(sent)));
+        sendFromAnotherShard(sent, Origin.BACKUP);
+    }
+
+    private void sendFromAnotherShard(Buy sent, Origin origin) {
+        leader.propose(SourcedCommand.wrap(new Source.Dependency(OLD, 1, origin), leader.codec.encode(sent)));
+    }
+
+    @Test
+    void theOriginOfAnotherShardsCommandDecidesWhetherItsEffectRepeats() {
+        Stream.of(Origin.values()).forEach(origin -> listCharge(origin.name(), 10, Certainty.REPEATS));
+        release();
+
+        Stream.of(Origin.values()).forEach(origin -> sendFromAnotherShard(new Buy(origin.name(), 10), origin));
+        leader.skip(MINUTE);
+        assertThat(leader.delivered).containsExactlyInAnyOrder(new Receipt("BACKUP", "old"), new Charge("CALLER", 10));
+
+        leader.intervene(Kind.COMPLETE_EFFECT, "");
+        leader.skip(MINUTE);
+        assertThat(leader.delivered).hasSize(3).endsWith(new Receipt("POSTPONED", "old"));
+        assertThat(tables().effects.first("UNKNOWN")).isNotNull();
+    }
+
+    @Test
+    void aShardKnowsTheOriginOfWhatItSendsUntilItsListExpires() {
+        leader.ask(null, new Subscribe("timer", 10, 1, MINUTE));
+        leader.ask(null, new Chime("job", 1));
+        assertThat(originOf("job")).isEqualTo(Origin.UNKNOWN);
+        leader.ask(null, new Subscribe("late", 10, 1, Duration.ofHours(2)));
+        release();
+        leader.handler = effect -> new IllegalStateException("It is down.");
+
+        leader.ask(null, new Buy("caller", 10));
+        Stream.of(Origin.values()).forEach(origin -> sendFromAnotherShard(new Buy(origin.name(), 10), origin));
+        leader.skip(Duration.ofMinutes(125));
+
+        assertThat(Stream.of("timer", "caller", "late").map(this::originOf))
+                .containsExactly(Origin.BACKUP, Origin.CALLER, Origin.UNKNOWN);
+        assertThat(Origin.values()).allMatch(origin -> originOf(origin.name()) == origin);
+    }
+
+    private Origin originOf(String key) {
+        return tables().outcomes.originOf(tables().effects.first(key));
+    }
+
+    @Test
+    void anOldServiceThatWasNotHeldMayHaveRunUntilTheRestoredOneStarts() {
+        leader.ask(null, new Subscribe("ann", 10, 1, Duration.ofMinutes(30)));
+        leader.ask(null, new Subscribe("later", 10, 1, Duration.ofMinutes(60)));
+        unheldMillis = Duration.ofMinutes(30).toMillis();
+        ranOn = Duration.ofMinutes(35);
+        release();
+
+        leader.skip(Duration.ofMinutes(61));
+
+        assertThat(waiting()).singleElement().asString().contains("that the archive lacks");
+        assertThat(leader.delivered).containsExactly(new Charge("later", 10));
+    }
+
+    @Test
+    void nothingWaitsIfTheRestoredServiceStartsBeforeTheOldOneHadWorkToDo() {
+        leader.ask(null, new Subscribe("ann", 10, 1, Duration.ofMinutes(30)));
+        unheldMillis = Duration.ofMinutes(30).toMillis();
+        ranOn = Duration.ofMinutes(25);
+        release();
+
+        leader.skip(Duration.ofMinutes(31));
+
+        assertThat(leader.delivered).containsExactly(new Charge("ann", 10));
+    }
+
+    @Test
+    void movedOutcomesNeedADecisionOnceACallersWorkIsPending() {
+        listCharge("ann", 10, Certainty.REPEATS);
+        store(list);
+        assertThat(moved()).containsExactly(Certainty.REPEATS);
+
+        leader.ask(null, new Order("bob", 10, MINUTE));
+
+        assertThat(moved()).containsExactly(Certainty.COMPLETED);
+    }
+
+    private List<Certainty> moved() {
+        MovedOutcomes moved = new MovedOutcomes();
+        List<ListedOutcome> taken = new ArrayList<>();
+        try (RowCursor rows = leader.machine.appliedState().table().cursor()) {
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                assertThat(!MovedOutcomes.reads(row) || moved.read(row, taken::add))
+                        .isTrue();
+            }
+        }
+        List<Row> written = new ArrayList<>();
+        taken.forEach(moved.shard((key, value) -> written.add(new Row(key, value)))::add);
+        return written.stream()
+                .filter(ListedOutcomes::isUnused)
+                .map(row -> ListedOutcome.of(row.value()).certainty())
+                .toList();
     }
 
     @Test
@@ -476,7 +581,7 @@ class ListedOutcomesTest {
         leader.ask(null, new Subscribe("ann", 10, 1, MINUTE));
         leader.ask(null, new Order("bob", 20, Duration.ZERO));
         leader.ask(null, new Subscribe("later", 30, 1, Duration.ofMinutes(20)));
-        list.add(ListedOutcome.uncovered(OLD, CUT, 90_000));
+        uncoveredMillis = 90_000;
         release();
         leader.ask(null, new Order("new", 40, Duration.ZERO));
 
@@ -528,7 +633,7 @@ class ListedOutcomesTest {
 
         leader.ask(null, new Order("ann", 500, Duration.ZERO));
         leader.ask(null, new Order("ann", 600, MINUTE));
-        sendFromAnotherShard(new Buy("bob", 700));
+        sendFromAnotherShard(new Buy("bob", 700), Origin.UNKNOWN);
         leader.skip(MINUTE.multipliedBy(4));
 
         assertThat(leader.delivered)
@@ -612,36 +717,10 @@ class ListedOutcomesTest {
     }
 
     @Test
-    void aListIsRefusedWithoutAHoldOrForAnotherGroupOrIfMalformed() {
-        listCharge("ann", 10, Certainty.REPEATS);
-
-        store(List.of(list.get(0).forRestoreOf(LoneLeader.ID, CUT, 0)));
-        store(List.of(list.get(0).forRestoreOf(OLD, CUT + 1, 0)));
-        leader.intervene(Kind.STORE_OUTCOMES, list.get(0).text() + " AQ==");
-        leader.intervene(Kind.RELEASE, "effects");
-        store(list);
-
-        assertThat(tables().outcomes.isActive()).isFalse();
-    }
-
-    @Test
-    void aListStillBelongsToItsGroupAfterARecoveryButNotAfterAnotherRestore() {
-        ListedOutcome outcome = ListedOutcome.naming(OLD, CUT);
-        List<Fork> forks = List.of(new Fork(OLD, EntryId.NONE), new Fork(LoneLeader.ID, new EntryId(9, 1)));
-        Predecessors recovered =
-                Predecessors.restoredFrom(OLD).recovering(LoneLeader.ID).withForks(forks);
-
-        assertThat(outcome.belongsTo(recovered)).isTrue();
-        assertThat(ListedOutcome.naming(OLD, CUT + 1).belongsTo(recovered)).isFalse();
-        assertThat(outcome.belongsTo(Predecessors.restoredFrom(LoneLeader.ID).withForks(forks)))
-                .isFalse();
-    }
-
-    @Test
     void theStoredFormDoesNotChange() {
         Encoded value = new Encoded(33, "Charge#2", new byte[] {1});
         ListedOutcome outcome = new ListedOutcome(
-                OLD,
+                "ann",
                 2,
                 new UUID(1, 2),
                 new UUID(1, 1),
@@ -653,9 +732,9 @@ class ListedOutcomesTest {
                 Certainty.COMPLETED,
                 value);
 
-        assertThat(outcome.text())
-                .isEqualTo("AQcHAQIBAfvLkP2wq4S8TPiVyair+JyTWb3DmJ2+u5LLmQGBlcfVj7Du/WHT"
-                        + "8MLzpceU912tkv7i/bGf32oCAwQBIQhDaGFyZ2UjMgEB");
-        assertThat(ListedOutcome.parse(outcome.text())).isEqualTo(outcome);
+        assertThat(Base64.getEncoder().encodeToString(outcome.bytes()))
+                .isEqualTo("AQNhbm4BAgEB+8uQ/bCrhLxM+JXJqKv4nJNZvcOYnb67ksuZAYGVx9WPsO79"
+                        + "YdPwwvOlx5T3Xa2S/uL9sZ/fagIDBAEhCENoYXJnZSMyAQE=");
+        assertThat(ListedOutcome.of(outcome.bytes())).isEqualTo(outcome);
     }
 }

@@ -5,6 +5,7 @@ import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.table.ChangesBudget;
 import io.murmuration.actor.table.TableFiles;
 import io.murmuration.actor.table.TableSnapshots;
+import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.Image;
@@ -46,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -94,6 +96,7 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
     private final ArrayDeque<Payload> appended = new ArrayDeque<>();
     private final ArrayDeque<Attempt> attempts = new ArrayDeque<>();
     private final Map<String, Integer> blocked = new HashMap<>();
+    private final Map<Long, Consumer<AppliedState<?>>> amendments = new HashMap<>();
     private String reserved = "";
     private Supplier<DryRunCopy> copy;
     private DryRun.Result result;
@@ -134,6 +137,14 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
         start(folds, table == null ? image : image.withState(table.placedIn(folds.initial())));
     }
 
+    /** Changes the state outside the log, as a restore does, and starts from it. */
+    void amend(StateMachine<?> folds, Consumer<AppliedState<?>> change) {
+        commit(new Payload.NoOp());
+        amendments.put(machine.applied().index(), change);
+        change.accept(machine.appliedState());
+        restart(folds);
+    }
+
     private void start(StateMachine<?> folds, Image<?> image) {
         appended.clear();
         attempts.clear();
@@ -155,7 +166,10 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
                 new Blueprint<>("test", SECOND, folds, codec, MachineSettings.DEFAULT),
                 origin.withState(folds.initial()));
         other.serveReadsFrom(replays ? log.size() : 0);
-        log.forEach(entry -> other.appliedState().fold(entry, null));
+        for (Entry entry : log) {
+            other.appliedState().fold(entry, null);
+            amendments.getOrDefault(entry.index(), state -> {}).accept(other.appliedState());
+        }
         return other;
     }
 

@@ -18,7 +18,10 @@ public final class SourcedCommand {
     public static final int SERIALIZER = -0x535243;
     private static final int HEADER_BYTES = Integer.BYTES + Short.BYTES;
     private static final byte CALLER = 1;
+
+    /** The code of its origin is added. */
     private static final byte DEPENDENCY = 2;
+
     private static final int DEPENDENCY_BYTES = 1 + 3 * Long.BYTES;
 
     private SourcedCommand() {}
@@ -41,7 +44,7 @@ public final class SourcedCommand {
     public static byte[] bytesOf(Source source) {
         if (source instanceof Source.Dependency entry) {
             return ByteBuffer.allocate(DEPENDENCY_BYTES)
-                    .put(DEPENDENCY)
+                    .put((byte) (DEPENDENCY + entry.origin().code()))
                     .putLong(entry.group().getMostSignificantBits())
                     .putLong(entry.group().getLeastSignificantBits())
                     .putLong(entry.index())
@@ -60,7 +63,7 @@ public final class SourcedCommand {
     }
 
     public static boolean hasDependency(Encoded logged) {
-        return hasSource(logged) && logged.bytes()[HEADER_BYTES] == DEPENDENCY;
+        return hasSource(logged) && logged.bytes()[HEADER_BYTES] != CALLER;
     }
 
     /** Returns null for a command without a source, and for malformed bytes. */
@@ -70,9 +73,11 @@ public final class SourcedCommand {
             return null;
         }
         ByteBuffer in = ByteBuffer.wrap(logged.bytes(), HEADER_BYTES, length);
-        return in.get() == CALLER
+        byte kind = in.get();
+        return kind == CALLER
                 ? new Source.Caller(new String(logged.bytes(), in.position(), in.remaining(), StandardCharsets.UTF_8))
-                : new Source.Dependency(new UUID(in.getLong(), in.getLong()), in.getLong());
+                : new Source.Dependency(
+                        new UUID(in.getLong(), in.getLong()), in.getLong(), Source.Origin.of(kind - DEPENDENCY));
     }
 
     /** The name in a source that is a caller. */
@@ -103,7 +108,8 @@ public final class SourcedCommand {
         }
         int length = ByteBuffer.wrap(bytes).getShort(Integer.BYTES);
         byte kind = bytes[HEADER_BYTES];
-        boolean known = (kind == CALLER && length > 1) || (kind == DEPENDENCY && length == DEPENDENCY_BYTES);
+        boolean known = (kind == CALLER && length > 1)
+                || (Source.Origin.isCode(kind - DEPENDENCY) && length == DEPENDENCY_BYTES);
         return known && length <= bytes.length - HEADER_BYTES ? length : 0;
     }
 }

@@ -35,7 +35,6 @@ public record SystemCommand(Kind kind, String target) {
             Kind.REBUILD_INDEX,
             Kind.HOLD,
             Kind.RELEASE,
-            Kind.STORE_OUTCOMES,
             Kind.COMPLETE_EFFECT,
             Kind.DELIVER_EFFECTS);
 
@@ -61,8 +60,6 @@ public record SystemCommand(Kind kind, String target) {
         HOLD,
         /** Removes them from it. */
         RELEASE,
-        /** Stores outcomes from the list of a restore. The target has their texts, or is empty after the last. */
-        STORE_OUTCOMES,
         /** Lets a doubtful effect complete with its listed result. An empty target stands for all. */
         COMPLETE_EFFECT,
         /** Lets all doubtful effects be delivered. */

@@ -26,6 +26,20 @@ final class SourcedCommandTest {
     }
 
     @Test
+    void storesTheOriginInTheKindOfADependency() {
+        List<Source.Origin> origins =
+                List.of(Source.Origin.UNKNOWN, Source.Origin.BACKUP, Source.Origin.POSTPONED, Source.Origin.CALLER);
+        for (int at = 0; at < origins.size(); at++) {
+            Source sender = new Source.Dependency(new UUID(1, 2), 3, origins.get(at));
+            Encoded logged = SourcedCommand.wrap(sender, EMPTY);
+
+            assertThat(SourcedCommand.bytesOf(sender)).hasSize(25).startsWith(2 + at);
+            assertThat(SourcedCommand.sourceOf(logged)).isEqualTo(sender);
+            assertThat(SourcedCommand.hasDependency(logged)).isTrue();
+        }
+    }
+
+    @Test
     void leavesTruncatedBytesForTheLeaderToRefuse() {
         Encoded whole = SourcedCommand.wrap(new Source.Dependency(new UUID(1, 2), 3), EMPTY);
         for (int length = 0; length < whole.bytes().length; length++) {

@@ -159,6 +159,9 @@ final class Deliveries {
         /** Whether a hold has met its attempt, which is therefore its last. */
         boolean held;
 
+        /** That of the running attempt. */
+        Source.Origin origin = Source.Origin.UNKNOWN;
+
         Head(ManagedState.Effect effect, String queue, @Nullable String receiver) {
             this.queue = queue;
             this.receiver = receiver;
@@ -184,8 +187,8 @@ final class Deliveries {
         }
 
         Attempt attempt() {
-            return new Attempt(
-                    attempt, state.blueprint().id(), Objects.requireNonNull(effect), attempts, fill, error, performed);
+            ManagedState.Effect first = Objects.requireNonNull(effect);
+            return new Attempt(attempt, state.blueprint().id(), first, attempts, fill, error, performed, origin);
         }
 
         /** Unlike {@link #receiver}, this also recognizes one that cannot be decoded. */
@@ -665,6 +668,9 @@ final class Deliveries {
                 ? 0
                 : backlog().fill(head.queue, shares.limit());
         head.fill = fill > EffectBacklog.FULL ? fill : 0;
+        if (head.receiver != null && state.rules().storesHold()) {
+            head.origin = state.managed().outcomes.originOf(Objects.requireNonNull(head.effect));
+        }
         running.put(head.attempt, head);
         port.deliver(head.attempt());
     }

@@ -4,6 +4,7 @@ import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.Source;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -69,6 +70,7 @@ public interface LeaderPort {
      * @param lastError why the previous attempt has failed, as a clause; empty for the first
      * @param performed whether an earlier attempt has ended with a {@link ResultRefused}, so that it must not be given
      *     up
+     * @param origin what a command for another shard follows from
      */
     record Attempt(
             long id,
@@ -77,7 +79,19 @@ public interface LeaderPort {
             int number,
             long fill,
             String lastError,
-            boolean performed) {}
+            boolean performed,
+            Source.Origin origin) {
+        public Attempt(
+                long id,
+                UUID group,
+                ManagedState.Effect effect,
+                int number,
+                long fill,
+                String lastError,
+                boolean performed) {
+            this(id, group, effect, number, fill, lastError, performed, Source.Origin.UNKNOWN);
+        }
+    }
 
     /** The handler has performed the effect, but its result cannot be logged. */
     final class ResultRefused extends RuntimeException {

@@ -8,26 +8,30 @@ import static io.murmuration.core.apply.rows.OutcomeRows.STORED;
 import static io.murmuration.core.apply.rows.OutcomeRows.SUMMARY;
 import static io.murmuration.core.apply.rows.OutcomeRows.UNREPEATED;
 import static io.murmuration.core.apply.rows.OutcomeRows.key;
+import static io.murmuration.core.apply.rows.OutcomeSummary.VERDICTS;
 
+import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.rows.ListedOutcome.Certainty;
 import io.murmuration.core.apply.rows.WorkRoots.Kind;
 import io.murmuration.core.apply.rows.WorkRoots.Root;
 import io.murmuration.core.apply.tables.EffectBacklog;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState.Effect;
+import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.text.Remedy;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcomes of the effects that a restore has undone, as rows. Timers continue from the backup, so they repeat those
- * effects over as long a time as was undone, and the leader must recognize each one when it comes.
+ * The outcomes of the effects that a restore has undone, as rows of its backup. Timers continue from the backup, so
+ * they repeat those effects over as long a time as was undone, and the leader must recognize each one when it comes.
  *
  * <p>The entry that removes an effect also uses up its outcome, and no outcome is stored twice. So none stands for two
  * effects.
@@ -40,17 +44,11 @@ public final class ListedOutcomes {
     /** How late a repetition may be, besides a tenth of its distance from the restored time. */
     private static final long LATE_MILLIS = 600_000;
 
-    /** How long the list outlives twice the undone time. */
-    private static final long LINGER_MILLIS = 3_600_000;
-
     /** How long an outcome that has expired unused is shown. */
     private static final long SHOWN_MILLIS = 7 * 24 * 3_600_000;
 
     private static final long RESTART_EVERY_MILLIS = 1_000;
     private static final int SWEEP_EVERY_ENTRIES = 8;
-
-    /** A verdict is stored as its position in this list. */
-    private static final List<Verdict> VERDICTS = List.of(Verdict.ASK, Verdict.DELIVER, Verdict.COMPLETE);
 
     public final WorkRoots roots;
 
@@ -58,7 +56,7 @@ public final class ListedOutcomes {
     private final UnrepeatedEffects unrepeated;
     private final BooleanSupplier areRows;
     private final Function<Effect, byte[]> owners;
-    private @Nullable Summary summary;
+    private @Nullable OutcomeSummary summary;
 
     /** What the leader does about an effect. */
     public enum Verdict {
@@ -118,51 +116,6 @@ public final class ListedOutcomes {
         }
     }
 
-    /** All times are elapsed log time. */
-    private static final class Summary {
-        boolean active;
-
-        /** The end of the last hold, from which the repetitions are expected. */
-        long startMillis;
-
-        /** Later effects are compared with the list only if another shard has caused them. */
-        long endMillis;
-
-        long spanMillis;
-        long highestIndex;
-
-        /** The last index in the backup of the newest list. */
-        long cut;
-
-        /** The outcomes up to this index have expired, so none of them is expected, or stored again. */
-        long expiredIndex;
-
-        /** From this index, and for this long, the list may lack the outcome of any effect. */
-        long uncoveredIndex = Long.MAX_VALUE;
-
-        long uncoveredMillis;
-
-        /** The operator's decision for all doubtful effects. */
-        Verdict standing = Verdict.ASK;
-
-        long standingIndex;
-
-        /** The number of outcomes that are not used up. */
-        long unused;
-
-        /** Until when those are shown, or 0 if the list has not expired. */
-        long shownUntilMillis;
-
-        boolean hasExpired() {
-            return shownUntilMillis > 0;
-        }
-
-        void extendFrom(long nowMillis) {
-            shownUntilMillis = 0;
-            endMillis = Math.max(endMillis, nowMillis + 2 * spanMillis + LINGER_MILLIS);
-        }
-    }
-
     public ListedOutcomes(ManagedRows rows, BooleanSupplier areRows, Function<Effect, byte[]> owners) {
         this.owners = owners;
         this.areRows = areRows;
@@ -181,99 +134,31 @@ public final class ListedOutcomes {
         return summary().active;
     }
 
-    private Summary summary() {
+    private OutcomeSummary summary() {
         if (summary == null) {
             byte[] row = areRows.getAsBoolean() ? rows.get(key(SUMMARY)) : null;
-            Summary read = new Summary();
-            if (row != null) {
-                RowInput in = new RowInput(row);
-                read.active = in.number() != 0;
-                read.startMillis = in.number();
-                read.endMillis = in.number();
-                read.spanMillis = in.number();
-                read.highestIndex = in.number();
-                read.expiredIndex = in.number();
-                read.uncoveredIndex = in.number();
-                read.uncoveredMillis = in.number();
-                read.standingIndex = in.number();
-                read.unused = in.number();
-                read.shownUntilMillis = in.number();
-                read.standing = VERDICTS.get((int) in.number());
-                read.cut = in.number();
-            }
-            summary = read;
+            summary = row == null ? new OutcomeSummary() : OutcomeSummary.of(row);
         }
         return summary;
     }
 
     private void saveSummary() {
-        Summary now = summary();
-        rows.put(
-                key(SUMMARY),
-                new RowOutput()
-                        .number(now.active ? 1 : 0)
-                        .number(now.startMillis)
-                        .number(now.endMillis)
-                        .number(now.spanMillis)
-                        .number(now.highestIndex)
-                        .number(now.expiredIndex)
-                        .number(now.uncoveredIndex)
-                        .number(now.uncoveredMillis)
-                        .number(now.standingIndex)
-                        .number(now.unused)
-                        .number(now.shownUntilMillis)
-                        .number(VERDICTS.indexOf(now.standing))
-                        .number(now.cut)
-                        .finish());
+        rows.put(key(SUMMARY), summary().bytes());
     }
 
-    /** Whether an outcome has never been stored. */
-    public boolean isNew(ListedOutcome outcome) {
-        return outcome.index() > summary().expiredIndex && rows.get(key(STORED, outcome.id())) == null;
-    }
-
-    /** Stores the outcomes that are new. */
-    public void store(List<ListedOutcome> outcomes, long nowMillis) {
-        Summary now = summary();
-        boolean added = false;
-        for (ListedOutcome each : outcomes) {
-            if (isNew(each)) {
-                added = true;
-                rows.put(key(STORED, each.id()), keyOf(BY_IDENTITY, each.identity(), each));
-                if (each.isUncovered()) {
-                    now.uncoveredIndex = Math.min(now.uncoveredIndex, each.index());
-                    now.uncoveredMillis = Math.max(now.uncoveredMillis, each.afterMillis());
-                } else {
-                    add(each);
-                }
-                now.spanMillis = Math.max(now.spanMillis, each.afterMillis());
-                now.highestIndex = Math.max(now.highestIndex, each.index());
-                now.cut = Math.max(now.cut, each.cut());
-            }
-        }
-        if (added) {
-            begin(nowMillis);
-        }
-    }
-
-    /** Lets the list apply from now on, even if it is empty. Its rows expire from then. */
-    public void begin(long nowMillis) {
-        Summary now = summary();
-        now.active = true;
-        now.standing = Verdict.ASK;
-        now.startMillis = nowMillis;
-        now.extendFrom(nowMillis);
+    /**
+     * Lets a list apply to the state of a backup. Every shard needs that, to tell the others the origin of its work.
+     */
+    public void begin(UndoneTime undone, long nowMillis) {
+        summary().begin(undone, nowMillis);
         saveSummary();
     }
 
-    /** Whether an effect that is emitted at this time may be compared with the list, so that its root is needed. */
-    public boolean appliesAt(long millis) {
-        Summary now = summary();
-        return now.active && (!now.hasExpired() || (now.unused > 0 && millis <= now.shownUntilMillis));
-    }
-
-    private void add(ListedOutcome outcome) {
-        byte[] own = keyOf(BY_IDENTITY, outcome.identity(), outcome);
+    /** Adds an outcome to that list, unless the state has had it. */
+    public void store(ListedOutcome outcome) {
+        if (rows.get(key(STORED, outcome.id())) != null) {
+            return;
+        }
         if (!outcome.replaces().equals(outcome.id())) {
             ListedOutcome replaced = at(rows.get(key(STORED, outcome.replaces())));
             if (replaced != null) {
@@ -281,12 +166,42 @@ public final class ListedOutcomes {
             }
             rows.put(key(STORED, outcome.replaces()), ManagedRows.PRESENT);
         }
-        rows.put(own, outcome.bytes());
-        summary().unused += unrepeated.add(outcome) ? 1 : 0;
+        rowsOf(outcome, rows::put);
+        OutcomeSummary now = summary();
+        now.unused += unrepeated.add(outcome) ? 1 : 0;
+        now.highestIndex = Math.max(now.highestIndex, outcome.index());
+        saveSummary();
+    }
+
+    static void rowsOf(ListedOutcome outcome, BiConsumer<byte[], byte[]> rows) {
+        byte[] own = keyOf(BY_IDENTITY, outcome.identity(), outcome);
+        rows.accept(own, outcome.bytes());
+        rows.accept(key(STORED, outcome.id()), own);
         if (!outcome.similarity().equals(outcome.identity())) {
-            rows.put(keyOf(BY_SIMILARITY, outcome.similarity(), outcome), own);
-            rows.put(keyOf(BY_EMITTER, outcome.emitter(), outcome), own);
+            rows.accept(keyOf(BY_SIMILARITY, outcome.similarity(), outcome), own);
+            rows.accept(keyOf(BY_EMITTER, outcome.emitter(), outcome), own);
         }
+    }
+
+    /** Whether an effect that is emitted at this time may be compared with the list, so that its root is needed. */
+    public boolean appliesAt(long millis) {
+        OutcomeSummary now = summary();
+        return now.active && (!now.hasExpired() || (now.unused > 0 && millis <= now.shownUntilMillis));
+    }
+
+    /** What another shard is told with a command. Once the list has ended, roots are no longer noted. */
+    public Source.Origin originOf(Effect sent) {
+        if (!isActive()) {
+            return Source.Origin.UNKNOWN;
+        }
+        Root root = roots.of(sent);
+        Kind kind = root.after(summary().cut);
+        if (kind == Kind.CALLER) {
+            return Source.Origin.CALLER;
+        } else if (kind == Kind.OTHER_SHARD || !isCompared(sent)) {
+            return Source.Origin.UNKNOWN;
+        }
+        return root.clockIndex() > summary().cut ? Source.Origin.POSTPONED : Source.Origin.BACKUP;
     }
 
     /** Returns null for an effect that repeats nothing. Effects of one key must be asked for in their order. */
@@ -326,12 +241,8 @@ public final class ListedOutcomes {
         if (!isActive()) {
             return false;
         }
-        Kind root = rootOf(effect);
-        return root == Kind.OTHER_SHARD || (root == Kind.BACKUP && effect.elapsedMillis() <= summary().endMillis);
-    }
-
-    private Kind rootOf(Effect effect) {
-        return roots.of(effect).after(summary().cut);
+        Kind root = roots.of(effect).after(summary().cut);
+        return root == Kind.BACKUP ? effect.elapsedMillis() <= summary().endMillis : root != Kind.CALLER;
     }
 
     private boolean isWithin(Effect effect, long afterMillis) {
@@ -343,25 +254,23 @@ public final class ListedOutcomes {
     }
 
     private Verdict verdictOn(Effect effect, @Nullable ListedOutcome outcome, boolean equal) {
-        Summary now = summary();
+        OutcomeSummary now = summary();
         byte[] decided = rows.get(key(DECIDED, effect.id()));
         if (decided != null) {
             return VERDICTS.get(decided[0]);
         }
-        boolean known = outcome != null && outcome.certainty() != Certainty.UNKNOWN;
-        boolean expected =
-                outcome != null && outcome.index() > now.expiredIndex && isWithin(effect, outcome.afterMillis());
         Root root = roots.of(effect);
-        // A run at a time that the old service has not reached may be new, because a job can skip those that it missed.
-        boolean certain =
-                outcome != null && outcome.certainty() == Certainty.REPEATS && root.clockIndex() <= outcome.cut();
-        if (certain && expected && equal) {
-            return Verdict.COMPLETE;
+        // Only an operator who has seen the effect may complete one that a caller may have caused.
+        if (outcome == null
+                || outcome.certainty() == Certainty.UNKNOWN
+                || outcome.index() <= now.expiredIndex
+                || !isWithin(effect, outcome.afterMillis())
+                || !root.after(outcome.cut()).isRestored()) {
+            return now.standing == Verdict.DELIVER ? Verdict.DELIVER : Verdict.ASK;
         }
-        // Another shard may have sent it for a caller, so the operator must have been able to see it.
-        boolean ofBackup = outcome != null && root.after(outcome.cut()) == Kind.BACKUP;
-        boolean repeats = known && expected && (equal || effect.index() <= now.standingIndex || ofBackup);
-        return repeats || now.standing == Verdict.DELIVER ? now.standing : Verdict.ASK;
+        // A run at a time that the old service has not reached may be new, because a job can skip those that it missed.
+        boolean certain = outcome.certainty() == Certainty.REPEATS && root.clockIndex() <= outcome.cut();
+        return certain && equal ? Verdict.COMPLETE : now.standing;
     }
 
     /** Skips the outcomes of an earlier list, if the effect follows from a caller's command since that restore. */
@@ -428,9 +337,8 @@ public final class ListedOutcomes {
     }
 
     /** The same about all doubtful effects, now and later. */
-    public void decideAll(Verdict verdict, long index) {
+    public void decideAll(Verdict verdict) {
         summary().standing = verdict;
-        summary().standingIndex = index;
         saveSummary();
     }
 
@@ -475,8 +383,12 @@ public final class ListedOutcomes {
      *
      * @param held whether timers or effects are held
      */
-    public void advance(long index, long nowMillis, boolean held, EffectBacklog effects) {
-        Summary now = summary();
+    public void advance(long index, LogTime time, boolean held, EffectBacklog effects) {
+        OutcomeSummary now = summary();
+        long nowMillis = time.elapsedMillis();
+        if (now.started(time.clockMillis())) {
+            saveSummary();
+        }
         if (nowMillis <= now.endMillis) {
             if (held && nowMillis - now.startMillis >= RESTART_EVERY_MILLIS) {
                 now.startMillis = nowMillis;
@@ -488,7 +400,7 @@ public final class ListedOutcomes {
         }
     }
 
-    private void expire(Summary now, long nowMillis, EffectBacklog effects) {
+    private void expire(OutcomeSummary now, long nowMillis, EffectBacklog effects) {
         if (!now.hasExpired() && hasNoneUntil(now.endMillis, effects)) {
             now.expiredIndex = now.highestIndex;
             now.shownUntilMillis = nowMillis + SHOWN_MILLIS;
@@ -505,7 +417,7 @@ public final class ListedOutcomes {
         return oldest == null || oldest.elapsedMillis() > millis;
     }
 
-    private void sweep(Summary now) {
+    private void sweep(OutcomeSummary now) {
         now.active = !rows.sweep(row -> now.unused -= OutcomeRows.hasKind(row.key(), UNREPEATED) ? 1 : 0);
         now.spanMillis = 0;
         saveSummary();

@@ -58,6 +58,14 @@ final class OutcomeRows {
         return key.array();
     }
 
+    static boolean owns(byte[] key) {
+        return key.length > PREFIX.length && Arrays.equals(key, 0, PREFIX.length, PREFIX, 0, PREFIX.length);
+    }
+
+    static boolean isSummary(byte[] key) {
+        return Arrays.equals(key, key(SUMMARY));
+    }
+
     static boolean hasKind(byte[] key, int kind) {
         byte[] prefix = key(kind);
         return key.length > prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
@@ -75,7 +83,7 @@ final class OutcomeRows {
     }
 
     void put(byte[] key, byte[] value) {
-        swept = Arrays.equals(key, key(SUMMARY)) ? swept : key(SUMMARY);
+        swept = isSummary(key) ? swept : key(SUMMARY);
         rows.replace(rows.get(key), value);
     }
 

@@ -28,23 +28,27 @@ public final class UnrepeatedEffects {
         this.rows = rows;
     }
 
-    private Row rowOf(UUID id) {
+    static byte[] keyOf(UUID id) {
         long bits = id.getMostSignificantBits() ^ id.getLeastSignificantBits();
-        return rows.get(key(UNREPEATED, FIRST_PLACE | (bits & (FIRST_PLACE - 1))));
+        return key(UNREPEATED, FIRST_PLACE | (bits & (FIRST_PLACE - 1)));
+    }
+
+    static byte[] valueOf(ListedOutcome outcome) {
+        UUID id = outcome.id();
+        RowOutput value = new RowOutput().number(id.getMostSignificantBits()).number(id.getLeastSignificantBits());
+        return value.number(outcome.index()).finish();
     }
 
     /** Returns whether it is new. */
     boolean add(ListedOutcome outcome) {
-        UUID id = outcome.id();
-        Row row = rowOf(id);
-        RowOutput value = new RowOutput().number(id.getMostSignificantBits()).number(id.getLeastSignificantBits());
-        rows.replace(row, value.number(outcome.index()).finish());
+        Row row = rows.get(keyOf(outcome.id()));
+        rows.replace(row, valueOf(outcome));
         return row.isDeleted();
     }
 
     /** Returns whether there was one with this id. */
     boolean remove(UUID id) {
-        Row row = rowOf(id);
+        Row row = rows.get(keyOf(id));
         if (!row.isDeleted()) {
             rows.delete(row);
         }

@@ -2,6 +2,7 @@ package io.murmuration.core.apply.rows;
 
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.model.ManagedState.Effect;
+import io.murmuration.core.model.request.Source;
 import io.murmuration.machine.Action;
 import java.util.List;
 import java.util.function.Predicate;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkRoots {
     /** A kind is stored as its position in this list. */
-    private static final List<Kind> KINDS = List.of(Kind.BACKUP, Kind.CALLER, Kind.OTHER_SHARD);
+    private static final List<Kind> KINDS = List.of(Kind.BACKUP, Kind.CALLER, Kind.OTHER_SHARD, Kind.RELAYED);
 
     private final OutcomeRows rows;
 
@@ -23,8 +24,14 @@ public final class WorkRoots {
         BACKUP,
         /** A command that a caller has sent since the restore. It repeats nothing. */
         CALLER,
-        /** A command of another shard, which may follow from either. */
-        OTHER_SHARD
+        /** A command of another shard that has not said what it follows from. */
+        OTHER_SHARD,
+        /** Work that was pending in the backup, through a command of another shard, which may be late by any time. */
+        RELAYED;
+
+        boolean isRestored() {
+            return this == BACKUP || this == RELAYED;
+        }
     }
 
     /**
@@ -36,6 +43,19 @@ public final class WorkRoots {
     public record Root(Kind kind, long index, long clockIndex) {
         /** It has no row. */
         public static final Root BACKUP = new Root(Kind.BACKUP, 0, 0);
+
+        /** The root of the command in an entry. */
+        public static Root ofCommand(@Nullable Source source, long index) {
+            if (!(source instanceof Source.Dependency sender)) {
+                return new Root(Kind.CALLER, index, 0);
+            }
+            return switch (sender.origin()) {
+                case UNKNOWN -> new Root(Kind.OTHER_SHARD, index, 0);
+                case BACKUP -> new Root(Kind.RELAYED, index, 0);
+                case POSTPONED -> new Root(Kind.RELAYED, index, index);
+                case CALLER -> new Root(Kind.CALLER, index, 0);
+            };
+        }
 
         /** What it is to a restore whose backup ends with this index. */
         Kind after(long cut) {
@@ -57,6 +77,12 @@ public final class WorkRoots {
 
     private static Root rootIn(byte @Nullable [] value) {
         return value == null ? Root.BACKUP : read(new RowInput(value));
+    }
+
+    /** Whether the work with this row does what the old service has done. */
+    static boolean onlyRepeats(byte[] value, long cut) {
+        Root root = rootIn(value);
+        return root.after(cut).isRestored() && root.clockIndex() <= cut;
     }
 
     private static Root read(RowInput in) {
@@ -89,7 +115,7 @@ public final class WorkRoots {
             } else if (action instanceof Action.Cancel) {
                 rows.delete(timerRow(action.key()));
             } else if (action instanceof Action.Schedule timer) {
-                boolean moved = root.kind() != Kind.BACKUP && !timer.key().equals(fired) && isPending.test(timer.key());
+                boolean moved = !root.kind().isRestored() && !timer.key().equals(fired) && isPending.test(timer.key());
                 scheduled(index, moved ? ofTimer(timer.key()) : root, timer);
             }
         }
