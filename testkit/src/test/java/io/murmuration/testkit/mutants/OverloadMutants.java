@@ -45,7 +45,7 @@ final class OverloadMutants {
                 Mutant.of("patient callers get no turn", SOURCE, "an overload fails a batch job")
                         .patch("core/model/flow/Patience.java", "passedOver++ < PASSED_OVER_MAX", "true")
                         .caughtByUnitTest(JOB + "itFinishesAlthoughTheOtherCallersOverloadTheGroup"),
-                Mutant.of("timers wait for a whole batch job", SOURCE, "they fire many seconds late")
+                Mutant.of("timers wait for a standing queue", SOURCE, "they fire many seconds late")
                         .patch("core/log/Proposals.java", "wait <= precedenceNanos", "true")
                         .caughtByUnitTest(JOB + "timersWaitForItOnlyBriefly"),
                 Mutant.of("admission ignores time", SOURCE, "every command is applied after its timeout")
