@@ -154,12 +154,16 @@ final class JdbcTarget<E> implements Target<E> {
             if (!move(connection, from, mark) && !(reset != null && move(connection, mark, mark))) {
                 throw unexpected(stored(connection, shard), from);
             }
-            HandlerConnection lent = new HandlerConnection(connection, isPostgres(connection));
+            PostgresSession session = isPostgres(connection) ? PostgresSession.of(connection) : null;
+            HandlerConnection lent = new HandlerConnection(connection, session != null);
             try {
                 handlerFailure = null;
                 handle(lent.proxy, reset, items);
                 lent.requireNoRefusedSql();
-                // This throws after an error that a handler has caught, whereas PostgreSQL's commit would succeed.
+                // These throw after an error that a handler has caught, whereas PostgreSQL's commit would succeed.
+                if (session != null) {
+                    session.restore(connection);
+                }
                 if (!move(connection, mark, to)) {
                     throw rolledBack(connection, from, lent.lastFailure());
                 }

@@ -162,6 +162,18 @@ final class JdbcTargetIT {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"SET search_path TO tenant", "SET LOCAL ROLE pg_monitor", "SET ROLE pg_monitor"})
+    void aHandlerMayTakeTheSchemaOrTheRoleOfATenant(String change) throws Exception {
+        Target<Integer> target =
+                open((connection, n) -> run(connection, "INSERT INTO copied VALUES (" + n + "); " + change), TRUNCATE);
+
+        target.write("", "first", false, events(1));
+
+        assertThat(target.open()).isEqualTo("first");
+        assertThat(copied()).containsExactly(1);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"40001", "40P01", "08006", "53300", "57P01", "23505"})
     void onlyAnErrorOfTheDataIsBlamedOnAnEvent(String state) throws Exception {
         List<Feed.Item<Integer>> events = events(3);
