@@ -331,6 +331,12 @@ public final class Kinds implements Function<Object, String> {
         return StoredRelations.isKind(name) ? named(name.substring(1)).entities : table(name);
     }
 
+    /** The stored name of the kind that owns a table, or null if that table is not declared. */
+    public @Nullable String kindOfTable(String name) {
+        Relation table = tables.get(name);
+        return table == null ? null : table.kind();
+    }
+
     Relation table(String name) {
         return declared(tables, "table", name);
     }

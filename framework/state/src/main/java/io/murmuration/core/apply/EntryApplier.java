@@ -53,6 +53,9 @@ public final class EntryApplier {
         counts.add(next, change != null, state.rules());
         if (change != null) {
             applyChange(next, change);
+            for (int at = 0; at < state.samples().size(); at++) {
+                state.samples().get(at).addCalled(change);
+            }
         }
         Payload payload = next.payload();
         if (payload instanceof Payload.Proposed proposed) {

@@ -8,19 +8,21 @@ import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.internal.ApplicationErrors;
+import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the commands of each entity and partition that one replica applies while an operator watches. Every replica
- * has the commands, also those that were rejected, so a change of the leader does not matter. Not replicated, and not
- * thread-safe.
+ * has the commands, also those that were rejected, so a change of the leader does not matter. A command also counts for
+ * each entity that its calls change. Not replicated, and not thread-safe.
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class KeySample {
@@ -37,6 +39,9 @@ public final class KeySample {
     private long untilMillis = -1;
     private long commands;
 
+    /** That of the latest entry's command. */
+    private @Nullable Entity addressed;
+
     /** It gives up after a time, in case its operator has. */
     public KeySample(String id, AppliedState<?> state, long durationMillis) {
         this.id = id;
@@ -52,6 +57,7 @@ public final class KeySample {
         untilMillis = untilMillis < 0 ? now + durationMillis : untilMillis;
         Encoded command = commandOf(next);
         Entity entity = command == null ? null : entityOf(command);
+        addressed = entity;
         if (entity != null) {
             commands++;
             entities.add(entity);
@@ -60,6 +66,23 @@ public final class KeySample {
             }
         }
         return now <= untilMillis;
+    }
+
+    /** Counts the other entities that the latest entry has changed, or whose rows it has. */
+    void addCalled(Change change) {
+        if (addressed != null && kinds.hasCalls()) {
+            change.valueEdits()
+                    .map(edit -> ownerOf(CellKeys.namesOf(edit.key())))
+                    .filter(entity -> entity != null && !entity.equals(addressed))
+                    .distinct()
+                    .forEach(entities::add);
+        }
+    }
+
+    /** Null for a table that this release lacks. */
+    private @Nullable Entity ownerOf(List<String> names) {
+        String kind = names.get(2).isEmpty() ? names.get(0) : kinds.kindOfTable(names.get(2));
+        return kind == null ? null : new Entity(kind, names.get(1));
     }
 
     private static @Nullable Encoded commandOf(PreparedEntry next) {
