@@ -1,5 +1,6 @@
 package io.murmuration.http;
 
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +19,37 @@ final class FeedFilter {
     /** Those that the request or the caller's name states, and the first ones that the stream has seen. */
     private final Set<String> followed = ConcurrentHashMap.newKeySet();
 
-    /** {@code only} is the partition that the request names, if any. */
-    FeedFilter(Caller caller, @Nullable String only) {
+    /** Whether neither the request nor the caller's name states an allowed partition. */
+    private final boolean needsHome;
+
+    private volatile @Nullable String home;
+
+    /** {@code only} is the partition that the request names, and {@code home} that of its id, if any. */
+    FeedFilter(Caller caller, @Nullable String only, @Nullable String home) {
         this.caller = caller;
         this.only = only;
+        this.needsHome = only == null && caller.isScoped() && caller.tenant().isEmpty();
+        this.home = needsHome ? home : null;
         followed.addAll(only == null ? caller.ownPartitions() : Set.of(only));
+        soleHome().ifPresent(followed::add);
+    }
+
+    boolean needsHome() {
+        return needsHome;
+    }
+
+    /**
+     * The one partition whose events such a caller has received, also in the streams that this one resumes. It is empty
+     * if there were several, and null if there was none. The id carries it, so that any node can tell a suspended
+     * tenant's events from those of another tenant.
+     */
+    @Nullable
+    String home() {
+        return home;
+    }
+
+    Optional<String> soleHome() {
+        return Optional.ofNullable(home).filter(partition -> !partition.isEmpty());
     }
 
     boolean seesAll() {
@@ -38,6 +65,9 @@ final class FeedFilter {
         } else if (isAllowed(partition)) {
             if (followed.size() < FOLLOWED_MAX) {
                 followed.add(partition);
+            }
+            if (needsHome) {
+                home = home == null || partition.equals(home) ? partition : "";
             }
             return true;
         } else if (followed.contains(partition)) {

@@ -1,14 +1,18 @@
 package io.murmuration.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.murmuration.Feed;
 import io.murmuration.core.apply.feed.FeedOffset;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The id of a feed's server-sent event, which lists the offset of each shard of its stream. Callers store it, so its
- * form must never change.
+ * The id of a feed's server-sent event, which lists the offset of each shard of its stream. From feature level 8 it may
+ * end with the caller's {@linkplain FeedFilter#home home}. Callers store it, so its form must never change.
  */
 final class FeedIds {
     /** Keeps an id within 4 KiB, which is half of what nginx and Pekko HTTP allow a header or a URL by default. */
@@ -18,18 +22,33 @@ final class FeedIds {
     static final String STATE = "state";
 
     private static final String SEPARATOR = "_";
+    private static final String BEFORE_HOME = "~";
     private static final Set<String> FOR_ALL_SHARDS = Set.of(Feed.START, Feed.OLDEST, Feed.NEWEST, STATE);
 
     private FeedIds() {}
 
-    static String of(List<String> offsets) {
-        return String.join(SEPARATOR, offsets);
+    static String of(List<String> offsets, @Nullable String home) {
+        String id = String.join(SEPARATOR, offsets);
+        return home == null
+                ? id
+                : id + BEFORE_HOME + Base64.getUrlEncoder().withoutPadding().encodeToString(home.getBytes(UTF_8));
+    }
+
+    /** Returns null if the id has none, or throws a {@link Refusal}. */
+    static @Nullable String homeIn(String id) {
+        int at = id.indexOf(BEFORE_HOME);
+        try {
+            return at < 0 ? null : new String(Base64.getUrlDecoder().decode(id.substring(at + 1)), UTF_8);
+        } catch (IllegalArgumentException invalid) {
+            throw new Refusal(Problem.Code.INVALID, "The id is invalid. Use the id of an event.");
+        }
     }
 
     /** Returns an offset for each shard, or throws a {@link Refusal}. */
     static List<String> parse(String id, int shards, ExposedFeed feed) {
-        List<String> offsets =
-                FOR_ALL_SHARDS.contains(id) ? Collections.nCopies(shards, id) : List.of(id.split(SEPARATOR, -1));
+        List<String> offsets = FOR_ALL_SHARDS.contains(id)
+                ? Collections.nCopies(shards, id)
+                : List.of(id.split(BEFORE_HOME, -1)[0].split(SEPARATOR, -1));
         try {
             offsets.stream()
                     .filter(offset -> !(feed.withState() && offset.equals(STATE)))

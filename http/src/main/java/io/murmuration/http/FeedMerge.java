@@ -79,6 +79,9 @@ final class FeedMerge {
     private int turn;
     private boolean closed;
 
+    /** Whether an id of this stream, or the one that it resumes, has had a home. */
+    private boolean hadHome;
+
     /** The size of the events that were skipped after the last id. */
     private long skippedBytes;
 
@@ -91,16 +94,17 @@ final class FeedMerge {
         shards.forEach(shard -> lanes.add(new Lane(lanes.size(), shard)));
         this.offsets = new ArrayList<>(offsets);
         this.filter = filter;
+        this.hadHome = filter.home() != null;
         this.budget = BodyBudget.of(system);
         this.dispatcher = system.dispatcher();
         this.connection = connection;
     }
 
     /**
-     * Returns the offsets once each shard has confirmed its own, so that no id contains newest. A caller that sees only
-     * some partitions may have none in a silent shard, so that one's offset is confirmed when it is read.
+     * Returns the id once each shard has confirmed its own, so that no id contains newest. A caller that sees only some
+     * partitions may have none in a silent shard, so that one's offset is confirmed when it is read.
      */
-    synchronized CompletableFuture<List<String>> open() {
+    synchronized CompletableFuture<String> open() {
         CompletableFuture<?>[] reads = new CompletableFuture<?>[OPENING_READS_MAX];
         Arrays.fill(reads, CompletableFuture.completedFuture(null));
         for (Lane lane : lanes) {
@@ -108,13 +112,26 @@ final class FeedMerge {
                 lane.shard.subscribe(wake);
             }
             int slot = lane.index % reads.length;
+            if (filter.needsHome() && !hadHome) {
+                reads[slot] = CompletableFuture.allOf(reads[slot], learnLevel(lane));
+            }
             if (!isInState(lane)) {
                 reads[slot] = reads[slot].thenComposeAsync(previous -> confirm(lane), dispatcher);
             } else if (hasStateDue(lane)) {
                 reads[slot] = reads[slot].thenComposeAsync(previous -> readState(lane), dispatcher);
             }
         }
-        return CompletableFuture.allOf(reads).thenApply(confirmed -> List.copyOf(offsets));
+        return CompletableFuture.allOf(reads).thenApply(confirmed -> id());
+    }
+
+    private static CompletableFuture<Void> learnLevel(Lane lane) {
+        return lane.shard.learnLevel().completeOnTimeout(null, READ_TURN_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** A node with an earlier release would refuse an id with a home. */
+    private synchronized String id() {
+        hadHome = hadHome || (filter.home() != null && lanes.stream().allMatch(lane -> lane.shard.allowsHomes()));
+        return FeedIds.of(offsets, hadHome ? filter.home() : null);
     }
 
     private synchronized CompletableFuture<Void> confirm(Lane lane) {
@@ -197,7 +214,7 @@ final class FeedMerge {
         for (int empty = 0; empty < lanes.size() && sending == null; ) {
             if (skippedBytes >= SKIPPED_BYTES_MAX) {
                 skippedBytes = 0;
-                text.writeBytes(FeedText.offset(FeedIds.of(offsets)).getBytes(UTF_8));
+                text.writeBytes(FeedText.offset(id()).getBytes(UTF_8));
                 return;
             }
             Lane lane = lanes.get(turn);
@@ -217,7 +234,7 @@ final class FeedMerge {
             } else if (lane.stateEnd != null) {
                 moveTo(lane, lane.stateEnd);
                 lane.stateEnd = null;
-                text.writeBytes(FeedText.stateEnd(lane.shard.number, lanes.size() > 1, FeedIds.of(offsets))
+                text.writeBytes(FeedText.stateEnd(lane.shard.number, lanes.size() > 1, id())
                         .getBytes(UTF_8));
             } else if (mayRead && !lane.reading && isBehind(lane, end)) {
                 mayRead = false;
@@ -238,7 +255,7 @@ final class FeedMerge {
             throw new FeedException(FeedException.Reason.UNREADABLE, new String(event.text(), UTF_8));
         }
         String before = offsets.set(lane.index, event.offset());
-        byte[] id = ("id: " + FeedIds.of(offsets) + "\n").getBytes(UTF_8);
+        byte[] id = ("id: " + id() + "\n").getBytes(UTF_8);
         if (text.size() + id.length + event.text().length <= BodyBudget.SMALL_BYTES) {
             text.writeBytes(id);
             text.writeBytes(event.text());

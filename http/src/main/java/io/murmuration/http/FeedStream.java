@@ -90,8 +90,8 @@ final class FeedStream {
             asked.add(new HttpApi.FeedRequest(
                     exposed.name(), chosen.get(at).number, offsets.get(at).equals(FeedIds.STATE)));
         }
-        this.merge = new FeedMerge(
-                api.system(), new FeedFilter(caller, partition.orElse(null)), chosen, offsets, connection);
+        FeedFilter filter = new FeedFilter(caller, partition.orElse(null), FeedIds.homeIn(after));
+        this.merge = new FeedMerge(api.system(), filter, chosen, offsets, connection);
         this.exchange = new Exchange(
                 api.client(), caller, EventStream.options(request, api.settings()), CallTimeout.of(request, api), null);
         this.shard = chosen.size() == 1 ? chosen.get(0).number : ClientDetails.ALL_SHARDS;
@@ -99,6 +99,13 @@ final class FeedStream {
         this.payer = partitions.isDeclared() ? partition.or(caller::tenant).orElseGet(partitions::unconfined) : null;
         asked.forEach(exchange::authorize);
         partition.map(Scope.OnePartition::new).ifPresent(exchange::authorize);
+        // At once, because a refusal at its next event would show when another tenant publishes.
+        if (filter.soleHome().filter(home -> !caller.sees(home)).isPresent()) {
+            throw new Refusal(
+                    Problem.Code.FORBIDDEN,
+                    "This id follows a partition that this caller may not use now. Resume when the access has"
+                            + " returned. To skip that partition's events instead, remove the end of the id from ~.");
+        }
     }
 
     Exchange exchange() {
@@ -110,9 +117,9 @@ final class FeedStream {
         var _ = exchange.finished().thenRun(merge::close);
         exchange.interruptible(this::open)
                 .thenAcceptAsync(
-                        offsets -> {
+                        id -> {
                             exchange.verifyAccess();
-                            rest = List.of(starts(FeedIds.of(offsets))).iterator();
+                            rest = List.of(starts(id)).iterator();
                             EventStream.respond(
                                     exchange,
                                     Source.unfoldAsync(this, any -> next()),
@@ -130,7 +137,7 @@ final class FeedStream {
                 });
     }
 
-    private CompletableFuture<List<String>> open() {
+    private CompletableFuture<String> open() {
         try {
             exchange.assignTo(shard, payer);
         } catch (Refusal full) {

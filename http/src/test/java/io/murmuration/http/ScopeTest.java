@@ -2,6 +2,7 @@ package io.murmuration.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.Group;
@@ -441,6 +442,62 @@ class ScopeTest {
             granted = partition -> false;
             deposit("OWN/b");
             assertThat(feed.next("problem").get("status").asInt()).isEqualTo(403);
+        }
+    }
+
+    /** The callers' names state no partition. */
+    private HttpServer bindMembers(Predicate<String> belongs) {
+        return TestNode.empty(client(), "wait-max = 1s")
+                .feed("deposits", Deposited.class)
+                .bearerTokens(Optional::of)
+                .scoping((caller, partition) -> belongs.test(partition) && granted.test(partition))
+                .bind();
+    }
+
+    @Test
+    @Timeout(60)
+    void aCallerWhoseNameStatesNoPartitionCannotResumeWhileItIsSuspended() throws IOException {
+        try (HttpServer members = bindMembers(own::equals)) {
+            String id;
+            try (EventReader feed = new EventReader(members, FEED, ANN)) {
+                deposit("OWN/a");
+                feed.next("message");
+                id = "Last-Event-ID: " + feed.lastId;
+            }
+            try (EventReader quiet = new EventReader(members, FEED, ANN, id)) {
+                deposit("OTHER/a");
+                quiet.next("offset");
+                id = "Last-Event-ID: " + quiet.lastId;
+            }
+            granted = partition -> false;
+            deposit("OWN/b");
+            String early = id;
+            assertThatThrownBy(() -> new EventReader(members, FEED, ANN, early).close())
+                    .hasMessageContaining("403");
+            granted = partition -> true;
+            try (EventReader resumed = new EventReader(members, FEED, ANN, id)) {
+                assertThat(resumed.keys(1)).containsExactly(own + "/b");
+            }
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void aCallerWithSeveralPartitionsResumesWithoutOneThatItHasLost() throws IOException {
+        try (HttpServer members = bindMembers(partition -> partition.startsWith(own))) {
+            String id = "Last-Event-ID: ";
+            for (String partition : List.of(own, other, own)) {
+                try (EventReader feed = new EventReader(members, FEED, ANN, id)) {
+                    deposit(partition + "/a");
+                    feed.next("message");
+                    id = "Last-Event-ID: " + feed.lastId;
+                }
+            }
+            granted = other::equals;
+            deposit("OWN/b", "OTHER/b");
+            try (EventReader resumed = new EventReader(members, FEED, ANN, id)) {
+                assertThat(resumed.keys(1)).containsExactly(other + "/b");
+            }
         }
     }
 
