@@ -542,7 +542,8 @@ public final class StateMachine<S> {
 
         /**
          * Limits the undelivered effects; by default to 100,000 and 64 MiB. One key may use a tenth of each limit. At a
-         * limit, a command that would emit is refused as overloaded, and such a timer waits for room.
+         * limit, a command that would emit is refused as overloaded, and such a timer waits for room. A machine with
+         * partitions keeps half of each limit for the partitions that hold little.
          *
          * @param count the maximum number of effects
          * @param bytes their maximum size

@@ -31,13 +31,20 @@ final class PartitionMutants {
                         .patch("core/apply/leader/PartitionShares.java", "room.get().free() / 2", "4L << 20")
                         .caughtByUnitTest(SHARES + "theLargestBacklogIsRefusedBeforeAnotherPartitionLosesItsKeys"),
                 Mutant.of("large partition uses the backlog's reserve", SOURCE, "the backlog has no bound")
-                        .patch("core/apply/leader/PartitionShares.java", "own.count() + added.count(),", "1,")
+                        .patch("core/apply/leader/PartitionShares.java", "own.count() + added.count(),", "0,")
                         .withFaults(SimulatorTrial.LEDGER + "UNRELIABLE_RECEIVER")
                         .caughtBy("BACKLOG_BOUND")
                         .from(46),
                 Mutant.of("reserve ignores the size of a change", SOURCE, "each tenant adds a broadcast")
-                        .patch("core/apply/leader/PartitionShares.java", "own.bytes() + added.bytes()", "own.bytes()")
+                        .patch(
+                                "core/apply/leader/PartitionShares.java",
+                                "own.bytes() + added.bytes()",
+                                "own.bytes() + 1")
                         .caughtByUnitTest(SHARES + "aFullBacklogRefusesALargeFirstCommandOfAPartition"),
+                Mutant.of("reserve is shared out in full", SOURCE, "the backlog reaches a multiple of its limit")
+                        .patch("core/apply/leader/PartitionShares.java", "Math.sqrt(rank)", "1")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.node.BacklogBoundTest"
+                                + "#tenantsThatEachTakeAllTheyCanStayWithinTheLimit"),
                 Mutant.of("each delivery retries refused timers", SOURCE, "the leader fills its log")
                         .patch("core/apply/leader/ResumeSchedule.java", " && !isSearchPaused()", "")
                         .caughtByUnitTest(

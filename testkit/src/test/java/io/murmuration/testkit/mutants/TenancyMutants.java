@@ -34,8 +34,8 @@ final class TenancyMutants {
                                 SharedLimit.EFFECT_BYTES)
                         .patch(
                                 "core/apply/leader/PartitionShares.java",
-                                "levelled.bytes() <= limit.bytes() / 2",
-                                "effects().bytes() <= 3 * limit.bytes()"),
+                                "levelled.bytes(), next.bytes()",
+                                "effects().bytes(), next.bytes()"),
                 of(
                                 "the first partitions use up the keys' reserve",
                                 "a small tenant is refused",

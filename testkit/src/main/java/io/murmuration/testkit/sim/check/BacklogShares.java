@@ -24,7 +24,7 @@ final class BacklogShares {
         emitters.put(effect.id(), effect.value() instanceof Response<?, ?> ? effect.value() : command);
     }
 
-    /** Whether half of the limit would suffice if no partition held more than that of the command. */
+    /** Whether the command's partition stays within the part of the reserve that its rank gives it. */
     boolean admit(StateMachine<?> release, Object command, ManagedModel model) {
         String own = partitionOf(release, command);
         if (own == null) {
@@ -37,11 +37,11 @@ final class BacklogShares {
                 .filter(Objects::nonNull)
                 .forEach(partition -> counts.merge(partition, 1, Integer::sum));
         int level = counts.getOrDefault(own, 0) + 1;
-        int limit = release.options().backlog().effects();
-        return counts.values().stream()
-                        .mapToInt(count -> Math.min(count, level))
-                        .sum()
-                <= limit - limit / 2;
+        int levelled = counts.values().stream()
+                .mapToInt(count -> Math.min(count, level))
+                .sum();
+        double rank = Math.max(2, (levelled + 1.0) / level);
+        return level <= release.options().backlog().effects() / (4 * rank * Math.sqrt(rank));
     }
 
     private static @Nullable String partitionOf(StateMachine<?> release, @Nullable Object command) {

@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.random;
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.feed.FeedRows;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.testkit.sim.check.ManagedChecker;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Invariant;
@@ -43,7 +44,10 @@ final class IdleGroupChecker {
         this.members = members;
         this.checker = group.checker().managed();
         this.timeout = group.group().electionTimeout().toNanos();
-        this.backlogMax = group.machine(members.get(0)).options().backlog().effects();
+        var machine = group.machine(members.get(0));
+        // The other half is kept for small partitions.
+        this.backlogMax = Math.ceilDiv(
+                machine.options().backlog().effects(), Partitions.of(machine).isDeclared() ? 2 : 1);
         this.step = Math.min(timeout / 2, FaultProfile.SECOND);
     }
 

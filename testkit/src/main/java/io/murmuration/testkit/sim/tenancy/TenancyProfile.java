@@ -76,9 +76,15 @@ record TenancyProfile(
         return (noisy + 1) * margin * quiet;
     }
 
+    /** A backlog whose reserve gives each tenant half of an equal share of the capacity. */
+    private int backlog() {
+        return (int) Math.ceil(2 * Math.sqrt(noisy + 1) * capacity());
+    }
+
     /** About how many of the noisy tenants' keys, effects or waits reach the limit. */
     int noiseToFill() {
-        return isLarge() ? capacity() * SMALL_BYTES / LARGE_BYTES : capacity();
+        int small = limit.isBacklog() ? backlog() * 3 / 4 : capacity();
+        return isLarge() ? small * SMALL_BYTES / LARGE_BYTES : small;
     }
 
     /** Whether the noisy tenants send few large values, so that the quiet tenant may have more than each of them. */
@@ -95,11 +101,11 @@ record TenancyProfile(
     }
 
     int effectsMax() {
-        return limit == SharedLimit.EFFECTS || limit == SharedLimit.EFFECT_KEY ? capacity() : AMPLE;
+        return limit == SharedLimit.EFFECTS || limit == SharedLimit.EFFECT_KEY ? backlog() : AMPLE;
     }
 
     long effectBytesMax() {
-        return bytesMaxOf(SharedLimit.EFFECT_BYTES);
+        return limit == SharedLimit.EFFECT_BYTES ? (long) SMALL_BYTES * backlog() : AMPLE;
     }
 
     int waitersMax() {
@@ -111,11 +117,7 @@ record TenancyProfile(
     }
 
     long waiterBytesMax() {
-        return bytesMaxOf(SharedLimit.WAITER_BYTES);
-    }
-
-    private long bytesMaxOf(SharedLimit ofBytes) {
-        return limit == ofBytes ? (long) SMALL_BYTES * capacity() : AMPLE;
+        return limit == SharedLimit.WAITER_BYTES ? (long) SMALL_BYTES * capacity() : AMPLE;
     }
 
     /** Unless the machine scopes effect keys, the application must keep those of its tenants apart. */

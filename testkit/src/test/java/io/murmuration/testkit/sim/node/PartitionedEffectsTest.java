@@ -25,7 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The effects of tenants whose names begin with "loud" fail or hang, and the others must not notice. */
 final class PartitionedEffectsTest {
+    /** The half of the backlog that any partition may fill. */
     private static final int LIMIT = 100;
+
     private final Throwable down = new IllegalStateException();
 
     sealed interface Change {
@@ -107,7 +109,7 @@ final class PartitionedEffectsTest {
     }
 
     private static EntityBuilder<Integer> scoped() {
-        return shared().scopingEffectKeys().limitingEffects(LIMIT, 1 << 20);
+        return shared().scopingEffectKeys().limitingEffects(2 * LIMIT, 1 << 20);
     }
 
     private static boolean isLoud(Object mail) {
@@ -145,15 +147,15 @@ final class PartitionedEffectsTest {
     void thePartitionsThatFillTheBacklogAreRefusedAlone() {
         start(scoped());
         assertThat(flood("loud", "")).isEqualTo(LIMIT);
-        assertThat(IntStream.range(0, 3).map(n -> flood("loud" + n, ""))).containsExactly(25, 17, 12);
+        assertThat(IntStream.range(0, 3).map(n -> flood("loud" + n, ""))).containsExactly(17, 9, 6);
         assertQuietIsServed(40);
 
         leader.restart(scoped().build());
         assertThat(((Payload.Aborted) leader.ask(null, new Send("loud1", "x", "")))
                         .reply()
                         .why())
-                .contains("about 17 effects")
-                .doesNotContain("loud", "154");
+                .contains("about 9 effects")
+                .doesNotContain("loud", "132");
         assertQuietIsServed(3);
         leader.winNextTerm();
         assertThat(sends("loud", "x", "")).isFalse();
@@ -162,7 +164,7 @@ final class PartitionedEffectsTest {
 
     @Test
     void bytesAreSharedAlike() {
-        start(scoped().limitingEffects(100_000, 50_000));
+        start(scoped().limitingEffects(100_000, 100_000));
         String text = "x".repeat(2_000);
         assertThat(flood("loud", text)).isBetween(15, 30);
         assertThat(flood("loud2", text)).isBetween(3, 8);
@@ -173,14 +175,7 @@ final class PartitionedEffectsTest {
     void manySmallPartitionsEndAtTheLimit() {
         start(scoped());
         IntStream.range(0, 4 * LIMIT).forEach(n -> sends("loud" + n, "k", ""));
-        assertThat(leader.view().effects()).isEqualTo(LIMIT);
-    }
-
-    @Test
-    void partitionsThatEachTakeAllTheyCanStayBelowThreeTimesTheLimit() {
-        start(scoped());
-        IntStream.range(0, 2 * LIMIT).forEach(n -> flood("loud" + n, ""));
-        assertThat(leader.view().effects()).isBetween(2 * LIMIT, 3 * LIMIT);
+        assertThat(leader.view().effects()).isEqualTo(2 * LIMIT);
     }
 
     @Test
@@ -203,7 +198,7 @@ final class PartitionedEffectsTest {
 
     @Test
     void aNewLeaderCountsALargeBacklogInSlices() {
-        EntityBuilder<Integer> folds = scoped().limitingEffects(2_500, 1 << 30);
+        EntityBuilder<Integer> folds = scoped().limitingEffects(5_000, 1 << 30);
         start(folds);
         leader.hangs = PartitionedEffectsTest::isLoud;
         IntStream.range(0, 2_500).forEach(n -> sends("loud", "k" + n % 20, ""));
@@ -229,9 +224,9 @@ final class PartitionedEffectsTest {
         // It parks timers for one key, and others because it has outgrown the reserve.
         leader.delivered.clear();
         leader.handler = mail -> down;
-        IntStream.range(0, 50).forEach(n -> leader.ask(null, new Later("quiet", n < 15 ? "k" : "k" + n, "")));
+        IntStream.range(0, 50).forEach(n -> leader.ask(null, new Later("quiet", n < 25 ? "k" : "k" + n, "")));
         leader.pass(20);
-        assertThat(leader.view().blocked().parked()).isEqualTo(LIMIT + 25);
+        assertThat(leader.view().blocked().parked()).isEqualTo(LIMIT + 33);
         leader.handler = mail -> isLoud(mail) ? down : null;
         leader.pass(2_500);
         assertThat(leader.delivered).hasSize(50);
@@ -248,9 +243,9 @@ final class PartitionedEffectsTest {
         assertQuietIsServed(3);
 
         leader.delivered.clear();
-        IntStream.range(0, 20).forEach(n -> sends("quiet", "k" + n, ""));
+        IntStream.range(0, 17).forEach(n -> sends("quiet", "k" + n, ""));
         leader.pass(900);
-        assertThat(leader.delivered).hasSize(20);
+        assertThat(leader.delivered).hasSize(17);
     }
 
     @Test
@@ -365,7 +360,7 @@ final class PartitionedEffectsTest {
         assertThat(IntStream.range(0, 400)
                         .filter(n -> sends("loud", "k" + n, ""))
                         .count())
-                .isBetween(64L, 130L);
+                .isBetween(32L, 65L);
         IntStream.range(0, 100).forEach(n -> sends("loud" + n % 4, "k" + n, ""));
         assertQuietIsServed(3);
         assertThat(leader.view().waits().backlogFull()).contains("free memory");
@@ -471,7 +466,7 @@ final class PartitionedEffectsTest {
 
     @Test
     void aFullBacklogRefusesALargeFirstCommandOfAPartition() {
-        start(scoped().limitingEffects(100_000, 50_000));
+        start(scoped().limitingEffects(100_000, 100_000));
         IntStream.range(0, 100).forEach(n -> sends("loud" + n, "k".repeat(2_000), ""));
         assertThat(leader.view().effectBytes()).isBetween(50_000L, 53_000L);
         assertQuietIsServed(3);
@@ -498,9 +493,9 @@ final class PartitionedEffectsTest {
         leader.handler = mail -> down;
         IntStream.range(0, 50).forEach(n -> leader.ask(null, new Later("quiet", "k" + n, "")));
         leader.pass(50);
-        assertThat(leader.view().blocked().parked()).isEqualTo(9 + 25);
+        assertThat(leader.view().blocked().parked()).isEqualTo(9 + 33);
         leader.handler = mail -> isLoud(mail) ? down : null;
-        leader.pass(10_000);
+        leader.pass(15_000);
         assertThat(leader.delivered).hasSize(50);
 
         leader.handler = mail -> null;
@@ -512,7 +507,7 @@ final class PartitionedEffectsTest {
     @ValueSource(longs = {1, 2, 3})
     void partitionsOfAnySizesKeepTheBacklogBoundedAndLoseNothingBelowTheLimit(long seed) {
         int limit = 40_000;
-        start(scoped().limitingEffects(100_000, limit));
+        start(scoped().limitingEffects(100_000, 2L * limit));
         leader.hangs = PartitionedEffectsTest::isLoud;
         Random random = new Random(seed);
         for (int n = 0; n < 300; n++) {
@@ -526,7 +521,7 @@ final class PartitionedEffectsTest {
                 assertThat(sends(tenant, key, "") || before >= limit * 9L / 10).isTrue();
             }
         }
-        assertThat(leader.view().effectBytes()).isBetween((long) limit, 3L * limit);
+        assertThat(leader.view().effectBytes()).isBetween((long) limit, 2L * limit);
 
         long index = leader.machine.appliedState().applied().index();
         leader.pass(50);

@@ -35,6 +35,8 @@ final class BacklogCheck {
     /** As of the current check. */
     private MachineOptions.Backlog limit;
 
+    private MachineOptions.Backlog wholeLimit;
+
     /** {@code unavailable} returns the receivers of relayed effects that cannot be reached. */
     BacklogCheck(AppliedState<?> state, SentCommands sent, Supplier<Set<String>> unavailable, PartitionShares shares) {
         this.shares = shares;
@@ -42,6 +44,7 @@ final class BacklogCheck {
         this.state = state;
         this.declared = state.blueprint().machine().options().backlog();
         this.limit = declared;
+        this.wholeLimit = declared;
         this.isSent = effect -> sent.includes(effect, state.blueprint().codec());
     }
 
@@ -51,6 +54,7 @@ final class BacklogCheck {
             return null;
         }
         limit = shares.limit();
+        wholeLimit = shares.wholeLimit();
         if (next.timer() != null && state.rules().holdsTimers()) {
             String queue = queueFor(next.timer(), change);
             return queue == null ? null : new Refusal(FailureCause.BACKLOG_FULL, "", "", null, queue);
@@ -113,7 +117,7 @@ final class BacklogCheck {
 
     private boolean passes(Action.Emit emit, Set<String> down) {
         String queue = ManagedState.nameOf(emit.key());
-        return effects().roomOf(queue, limit) > 0
+        return effects().roomOf(queue, wholeLimit) > 0
                 && state.managed().timers.countIn(queue) == 0
                 && !(emit.effect() instanceof Relayed<?> relayed && down.contains(relayed.receiver()));
     }
@@ -156,7 +160,7 @@ final class BacklogCheck {
     /** A caller's command must not take the room of parked timers. */
     private @Nullable String whyFullForCaller(String queue) {
         Timers timers = state.managed().timers;
-        String why = effects().whyFull(queue, limit);
+        String why = effects().whyFull(queue, effects().room(limit) == 0 ? limit : wholeLimit);
         if (why != null || timers.parkedCount() == 0) {
             return why;
         }
@@ -186,7 +190,7 @@ final class BacklogCheck {
         for (Prepared each : change.actions()) {
             if (each.action() instanceof Action.Emit emit) {
                 String queue = ManagedState.nameOf(emit.key());
-                boolean waits = full || effects().roomOf(queue, limit) == 0 || timers.isBehind(timer, queue);
+                boolean waits = full || effects().roomOf(queue, wholeLimit) == 0 || timers.isBehind(timer, queue);
                 if (waits && (found == null || new ManagedState.Parked(queue).equals(timer.hold()))) {
                     found = queue;
                 }

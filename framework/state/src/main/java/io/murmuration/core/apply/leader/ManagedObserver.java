@@ -9,6 +9,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.HeldWork;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -205,8 +206,17 @@ final class ManagedObserver {
     }
 
     private @Nullable String whyBacklogFull() {
-        MachineOptions.Backlog limit = shares.limit();
-        String why = state.managed().effects.whyAnyFull(limit);
+        MachineOptions.Backlog limit = shares.wholeLimit();
+        EffectBacklog effects = state.managed().effects;
+        String why = effects.whyAnyFull(limit);
+        if (why == null && effects.room(shares.limit()) == 0) {
+            why = String.format(
+                    Locale.ROOT,
+                    "%,d effects (%,d bytes) await delivery, and the second half of the limit is kept for small"
+                            + " partitions.",
+                    effects.count(),
+                    effects.bytes());
+        }
         return why == null || limit.equals(options.backlog())
                 ? why
                 : why + " The node's free memory lowers the backlog's limit to " + limit.bytes()

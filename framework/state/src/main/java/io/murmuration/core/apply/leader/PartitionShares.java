@@ -30,13 +30,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the partition that uses most of a limit pay for it. Beyond the limit, a partition is admitted while it is
- * small, however far the others have exceeded it. Only the leader counts, and nothing is stored. Not thread-safe.
+ * Makes the partition that uses most of a limit pay for it. Half of the backlog is a reserve, to which a partition is
+ * admitted while it is small, however much the others hold. Only the leader counts, and nothing is stored. Not
+ * thread-safe.
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class PartitionShares {
     /** A partition may set work aside in the reserve while it holds less than this part of what is left. */
     private static final int PARTS = 8;
+
+    /** What a partition may hold, however many others there are, until the backlog has reached its limits. */
+    private static final QueueSize TINY = new QueueSize(1, 1 << 10);
 
     /** However little memory is free, the backlog may have this size. */
     private static final long BACKLOG_BYTES_MIN = 256 << 10;
@@ -63,12 +67,20 @@ final class PartitionShares {
         };
     }
 
-    /**
-     * The limits of the backlog. In the heap, the effects of partitions take no more than the node has left, so the
-     * largest is refused before the others lose idempotency keys or lack memory. Their bytes count twice, and rounding
-     * keeps the limit steady.
-     */
+    /** The part of the backlog that any partition may fill. Beyond it, only small ones are admitted. */
     MachineOptions.Backlog limit() {
+        MachineOptions.Backlog whole = wholeLimit();
+        return apply()
+                ? new MachineOptions.Backlog(Math.ceilDiv(whole.effects(), 2), Math.ceilDiv(whole.bytes(), 2))
+                : whole;
+    }
+
+    /**
+     * The limits with the reserve, which also decide those of one key. In the heap, the effects of partitions take no
+     * more than the node has left, so the largest is refused before the others lose idempotency keys or lack memory.
+     * Their bytes count twice, and rounding keeps the limit steady.
+     */
+    MachineOptions.Backlog wholeLimit() {
         MachineOptions.Backlog declared = state.blueprint().machine().options().backlog();
         if (!apply() || !HeapData.holdsItems(state)) {
             return declared;
@@ -131,29 +143,41 @@ final class PartitionShares {
         return effects().useBy(payers).of(partition);
     }
 
-    /** Whether a partition may emit the smallest effect into a full backlog. */
+    /** Whether a partition may emit the smallest effect into the reserve. */
     boolean admitsAny(@Nullable String partition) {
         return admits(partition, new QueueSize(1, 1));
     }
 
-    /**
-     * Whether a partition may add to a full backlog: half of the limit would suffice if no partition held more than
-     * this one then does. So each of n partitions may hold 1/2n of the limit, and the total grows only with the
-     * logarithm of n. What a larger one holds does not matter, because results and sent commands can take it to any
-     * size.
-     */
     private boolean admits(@Nullable String partition, QueueSize added) {
         if (partition == null) {
             return false;
         }
-        MachineOptions.Backlog limit = limit();
+        MachineOptions.Backlog whole = wholeLimit();
         PartitionUse use = effects().useBy(payers);
         QueueSize own = use.of(partition);
-        QueueSize levelled = use.totalUpTo(own.count() + added.count(), own.bytes() + added.bytes());
-        return levelled.count() <= limit.effects() - limit.effects() / 2 && levelled.bytes() <= limit.bytes() / 2;
+        QueueSize next = new QueueSize(own.count() + added.count(), own.bytes() + added.bytes());
+        QueueSize levelled = use.totalUpTo(next.count(), next.bytes());
+        return fits(whole.effects(), effects().count(), levelled.count(), next.count(), added.count(), TINY.count())
+                && fits(whole.bytes(), effects().bytes(), levelled.bytes(), next.bytes(), added.bytes(), TINY.bytes());
     }
 
-    /** Whether the partitions that pay for a change's effects may all add them to a full backlog. */
+    /**
+     * The rule of the reserve, for effects or for bytes. The largest partition gets none of it, and that of rank n 1/(2
+     * n^1.5). All these parts add up to 81%, and the rest is for tiny partitions. How much a larger partition holds
+     * does not matter, because results and sent commands can take it to any size.
+     *
+     * @param levelled the total if no partition held more than {@code next}
+     * @param next what the partition holds with what is {@code added}
+     */
+    private static boolean fits(long limit, long total, long levelled, long next, long added, long tiny) {
+        double reserve = limit / 2.0;
+        double rank = Math.max(2, (double) (levelled + added) / next);
+        return total + added < 0.9 * reserve // The other limit is the one that is reached.
+                || next <= reserve / (2 * rank * Math.sqrt(rank))
+                || (next <= tiny && total + added <= limit);
+    }
+
+    /** Whether the partitions that pay for a change's effects may all add them to the reserve. */
     boolean admitsEffectsOf(Change change) {
         return apply() && addedBy(change).entrySet().stream().allMatch(each -> admits(each.getKey(), each.getValue()));
     }

@@ -36,8 +36,10 @@ final class ResumeSchedule {
     private final PartitionShares shares;
     private final ManagedTables tables;
 
-    /** As of the last step. */
+    /** As of the last step: the limits of the backlog, and the part of them that any partition may fill. */
     private MachineOptions.Backlog limit;
+
+    private MachineOptions.Backlog common;
 
     /** Unless a scan is pending, includes every effect key that has parked timers and is below its own limit. */
     private final Set<String> queues = new LinkedHashSet<>();
@@ -74,8 +76,8 @@ final class ResumeSchedule {
     ResumeSchedule(AppliedState<?> state, PartitionShares shares) {
         this.state = state;
         this.tables = state.managed();
-        this.limit = shares.limit();
-
+        this.limit = shares.wholeLimit();
+        this.common = shares.limit();
         this.probes = new CauseProbes(state);
         this.shares = shares;
         tables.mayResume = this::changed;
@@ -89,7 +91,7 @@ final class ResumeSchedule {
     }
 
     private boolean mayUseReserve(String queue) {
-        if (tables.effects.room(limit) > 0 || ManagedState.Parked.causeOf(queue) != null) {
+        if (tables.effects.room(common) > 0 || ManagedState.Parked.causeOf(queue) != null) {
             return false;
         }
         ManagedState.Timer first = tables.timers.firstIn(queue);
@@ -131,7 +133,8 @@ final class ResumeSchedule {
 
     /** Returns the entries to append now. Timers that were held resume unless the leader still {@code holds} them. */
     List<Payload> step(boolean holds) {
-        limit = shares.limit();
+        limit = shares.wholeLimit();
+        common = shares.limit();
         if (wave > 0) {
             if (state.counts().resumes() - appliedBefore < wave) {
                 return List.of();
@@ -219,7 +222,7 @@ final class ResumeSchedule {
     }
 
     private List<Payload> forBacklog() {
-        if (shares.apply() && tables.effects.room(limit) == 0) {
+        if (shares.apply() && tables.effects.room(common) == 0) {
             return tables.timers.parkedCount() == 0 ? List.of() : forReserve();
         }
         List<Payload> entries;
@@ -235,7 +238,7 @@ final class ResumeSchedule {
             return List.of();
         }
         List<Payload> entries = new ArrayList<>();
-        int room = Math.min(waveMax, tables.effects.room(limit));
+        int room = Math.min(waveMax, tables.effects.room(common));
         for (int left = queues.size(); left > 0 && entries.size() < room; left--) {
             String queue = queues.iterator().next();
             queues.remove(queue);
