@@ -30,6 +30,9 @@ public final class MoveHistory {
     /** The last move that was proposed for each group. */
     private final Map<Integer, Proposal> proposed = new HashMap<>();
 
+    /** The nodes that have failed to take a group's missing replica. The map remembers only the last one. */
+    private final Map<Integer, Set<String>> failedTargets = new HashMap<>();
+
     /**
      * What to do next.
      *
@@ -40,14 +43,15 @@ public final class MoveHistory {
 
     /** Takes the arguments of {@link Planning#plan}. */
     public synchronized Next plan(PlacementMap map, int bytes, boolean repairs, boolean startsOnOneNode) {
-        Planned plan = Planning.plan(withFailedTransfers(map), bytes, repairs, startsOnOneNode);
+        PlacementMap barred = withFailedTargets(map);
+        Planned plan = Planning.plan(withFailedTransfers(barred), bytes, repairs, startsOnOneNode);
         List<ShardEntry> balancing = map.shards().values().stream()
                 .filter(shard -> isBalancing(map, shard))
                 .toList();
         List<Command<?>> first = List.of();
         if (!balancing.isEmpty()) {
             Set<Integer> waiting =
-                    restored(map, Planning.plan(without(map, balancing), bytes, repairs, startsOnOneNode));
+                    restored(map, Planning.plan(without(barred, balancing), bytes, repairs, startsOnOneNode));
             waiting.removeAll(restored(map, plan));
             first = makeWay(balancing, waiting);
         }
@@ -57,6 +61,50 @@ public final class MoveHistory {
         }
         plan.moves().forEach(move -> proposed.put(move.shard(), move));
         return new Next(startsOnOneNode ? List.copyOf(Growth.plan(map)) : List.of(), plan);
+    }
+
+    /**
+     * Bars the targets that have failed, until all have been tried. Nodes that cannot take replicas are the emptiest,
+     * so the planner would alternate between two of them.
+     */
+    private PlacementMap withFailedTargets(PlacementMap map) {
+        TreePMap<Integer, ShardEntry> shards = map.shards();
+        for (ShardEntry shard : map.shards().values()) {
+            ShardEntry.Failure failure = shard.failure();
+            Proposal last = proposed.get(shard.number());
+            if (failure == null || last == null || !needsTarget(map, shard, last)) {
+                failedTargets.remove(shard.number());
+                continue;
+            }
+            Set<String> failed = failedTargets.computeIfAbsent(shard.number(), number -> new TreeSet<>());
+            if (failure.avoid() != null) {
+                failed.add(failure.avoid());
+            }
+            if (Planning.hosts(map).stream()
+                    .map(NodeEntry::name)
+                    .allMatch(node -> failed.contains(node)
+                            || shard.voters().contains(node)
+                            || shard.holders().contains(node))) {
+                failed.clear();
+            }
+            ShardEntry barred = shard;
+            for (String node : failed) {
+                barred = shard.holders().contains(node) ? barred : barred.with(node, Holding.HELD);
+            }
+            shards = shards.plus(shard.number(), barred);
+        }
+        return new PlacementMap(map.header(), map.nodes(), shards);
+    }
+
+    /** Whether a move is still needed whatever its target. Balancing wants one node, which must not stay barred. */
+    private static boolean needsTarget(PlacementMap map, ShardEntry shard, Proposal move) {
+        if (move.kind() != MoveKind.REPLICA
+                || move.to() == null
+                || !move.voters().equals(shard.voters())) {
+            return false;
+        }
+        NodeEntry from = move.from() == null ? null : map.nodes().get(move.from());
+        return from == null || !from.hosts();
     }
 
     /** Counts a transfer as in progress while it awaits its retry, or the other shards would try its target in turn. */

@@ -16,6 +16,7 @@ import io.murmuration.sharding.placement.PlacementCommand.ReportLeaders;
 import io.murmuration.sharding.placement.PlacementCommand.ReportNode;
 import io.murmuration.testkit.StateMachineTestKit;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -86,6 +87,24 @@ final class MoveHistoryTest {
         plan();
 
         assertThat(moves()).isEmpty();
+    }
+
+    @Test
+    void aReplacementTriesEveryNodeBeforeItReturnsToOneThatHasFailed() {
+        ledBy("a", "b", "a");
+        List.of("d", "e", "f").forEach(node -> report(node));
+        apply(new Leave("c"));
+        keep(kit.whenTimePasses(REPLACE_AFTER));
+
+        List<String> targets = new ArrayList<>();
+        for (int seconds : List.of(1, 2, 4, 8)) {
+            plan();
+            targets.add(Objects.requireNonNull(map.shard(0).move()).to());
+            fail(0);
+            keep(kit.whenTimePasses(Duration.ofSeconds(seconds)));
+        }
+
+        assertThat(targets).containsExactly("d", "e", "f", "d");
     }
 
     @Test

@@ -35,11 +35,14 @@ final class PlacementMutants {
                 Mutant.of("repair waits for balancing", "placement", "a shard stays short of a replica")
                         .patch(HISTORY, "first = makeWay(balancing, waiting);", "")
                         .caughtByUnitTest(MOVES + "aRepairEndsATransferOfItsShardAndTheBackoffOfOne"),
+                Mutant.of("failed targets forgotten", "placement", "two full nodes keep a third from being tried")
+                        .patch(HISTORY, "failed.add(failure.avoid());", "")
+                        .caughtByUnitTest(MOVES + "aReplacementTriesEveryNodeBeforeItReturnsToOneThatHasFailed"),
                 Mutant.of("failed repair loses its backoff", "placement", "it is repeated without a pause")
                         .patch(HISTORY, "proposed.put(move.shard(), move)", "proposed.clear()")
                         .caughtByUnitTest(MOVES + "aFailedRepairKeepsItsBackoff"),
                 Mutant.of("shards try a dead target in turn", "placement", "each of them backs off")
-                        .patch(HISTORY, "Planning.plan(withFailedTransfers(map), ", "Planning.plan(map, ")
+                        .patch(HISTORY, "Planning.plan(withFailedTransfers(barred), ", "Planning.plan(barred, ")
                         .caughtByUnitTest(MOVES + "noOtherShardTriesTheTargetOfAFailedTransfer"),
                 Mutant.of("removed replica asks only former peers", "thesis 4.2.3", "its data is never erased")
                         .patch("core/bootstrap/PeerMonitor.java", "nodes.addAll(rotation.next(contacts));", "")
