@@ -60,6 +60,10 @@ final class SlowFoldsIT {
 
     record Count(int millis) implements Query<Long> {}
 
+    record Endless() implements Query<Long> {}
+
+    record AlsoEndless() implements Query<Long> {}
+
     @BeforeAll
     static void startNodes(@TempDir Path directory) {
         cluster = new LocalCluster(directory, 3);
@@ -89,6 +93,8 @@ final class SlowFoldsIT {
                                         Applied.of(count).schedule("hang", Duration.ofMillis(300), new Hang()))
                         .on(Schedule.class, (count, schedule, meta) -> schedule(count, schedule))
                         .answering(Count.class, query -> "one", (count, query) -> after(query.millis(), count))
+                        .answering(Endless.class, query -> "one", (count, query) -> hang())
+                        .answering(AlsoEndless.class, query -> "one", (count, query) -> hang())
                         .build());
         Stream.of(1, 2, 3).forEach(n -> replicas.add(cluster.node(n).start(group)));
         leader = replicas.get(0);
@@ -103,6 +109,11 @@ final class SlowFoldsIT {
         return new CompletableFuture<Long>()
                 .completeOnTimeout(value, millis, TimeUnit.MILLISECONDS)
                 .join();
+    }
+
+    private long hang() {
+        hangs.incrementAndGet();
+        return release.join();
     }
 
     private long compute(long count, Compute compute) {
@@ -198,6 +209,51 @@ final class SlowFoldsIT {
             release.complete(0L);
         }
         await().atMost(LONG).until(() -> count() == 2);
+    }
+
+    @Test
+    void aNodeWhoseQueryNeverReturnsForwardsOthersEachToOneMember() {
+        Replica<?> stuck = replicas.get(1);
+        try {
+            var _ = stuck.query(new Endless(), LONG);
+            await().atMost(LONG).until(() -> hangs.get() == 1);
+            assertThat(count()).isZero();
+
+            assertThat(stuck.query(new AlsoEndless(), Duration.ofSeconds(4)))
+                    .failsWithin(LONG)
+                    .withThrowableThat()
+                    .withMessageContaining("its own function is still running");
+
+            assertThat(hangs).hasValue(2);
+            assertThat(join(stuck.ask(new Block(0), LONG))).isOne();
+        } finally {
+            release.complete(0L);
+        }
+    }
+
+    @Test
+    void aTypeOfQueryThatOccupiesAQuorumSparesTheLastMember() {
+        try {
+            for (Replica<?> follower : replicas.subList(1, 3)) {
+                var _ = follower.query(new Endless(), LONG);
+            }
+            for (Replica<?> follower : replicas.subList(1, 3)) {
+                await().atMost(LONG)
+                        .untilAsserted(() ->
+                                assertThat(join(follower.explain()).describe()).contains("$Endless has run"));
+            }
+
+            assertThat(leader.query(new Endless(), Duration.ofSeconds(5)))
+                    .failsWithin(LONG)
+                    .withThrowableThat()
+                    .withMessageContaining("have not returned on n2, n3");
+
+            assertThat(join(leader.ask(new Block(0), LONG))).isOne();
+            assertThat(count()).isOne();
+        } finally {
+            release.complete(0L);
+        }
+        await().atMost(LONG).ignoreExceptions().until(() -> join(leader.query(new Endless(), LONG)) == 0);
     }
 
     private void assertOnlyTheFirstHangs(String name) {

@@ -48,6 +48,9 @@ public final class FoldTimer implements FoldMonitor {
             + " effect, and restart this node. To apply it, restart this node with a corrected fold, and transfer"
             + " the leadership to it.";
 
+    /** For how many T the report of a query holds. It is made from T on, before a client asks a third member. */
+    private static final int QUERY_VALID_TIMEOUTS = 4;
+
     private static final int KEY_CHARS_MAX = 200;
 
     private final LongSupplier clock;
@@ -69,6 +72,11 @@ public final class FoldTimer implements FoldMonitor {
     private long allowedUntil;
     private @Nullable Fold fold;
     private @Nullable String slow;
+
+    /** The type of the query whose function is running, and since when. */
+    private @Nullable Class<?> query;
+
+    private long queryAt;
 
     /** Null unless the machine has entities. */
     private volatile @Nullable Function<PreparedEntry, String> fingerprints;
@@ -145,6 +153,17 @@ public final class FoldTimer implements FoldMonitor {
         }
     }
 
+    /** The function of a query begins, or with null has ended. */
+    public synchronized void queries(@Nullable Class<?> type) {
+        query = type;
+        queryAt = type == null ? queryAt : clock.getAsLong();
+    }
+
+    /** The type of the query that has been running for T or longer, or null. */
+    public synchronized @Nullable Class<?> longQuery() {
+        return query != null && clock.getAsLong() - queryAt >= timeout ? query : null;
+    }
+
     @Override
     public synchronized boolean isTurnOver() {
         return thread != null && clock.getAsLong() - turnAt >= TURN_NANOS;
@@ -177,8 +196,12 @@ public final class FoldTimer implements FoldMonitor {
         fingerprints = fingerprint;
     }
 
-    /** What the other members must know about a long dry run, or null if there is none. */
+    /** What the other members must know about a long dry run or query, or null if there is none. */
     public @Nullable StillFolding report() {
+        Class<?> type = longQuery();
+        if (type != null) {
+            return new StillFolding(StillFolding.subject("", type.getName()), QUERY_VALID_TIMEOUTS * timeout, false);
+        }
         Function<PreparedEntry, String> fingerprint = fingerprints;
         PreparedEntry entry;
         long nanos;
@@ -199,8 +222,16 @@ public final class FoldTimer implements FoldMonitor {
         return fold != null && fold.dryRun() && fold.entry().command() != null ? fold.entry() : null;
     }
 
-    /** A sentence that names the current fold if it is a long one, or else empty. */
+    /** A sentence that names the current fold or query if it is a long one, or else empty. */
     public synchronized String sentence() {
+        Class<?> type = longQuery();
+        if (type != null) {
+            return String.format(
+                    Locale.ROOT,
+                    "The query %s has run for %,d ms. If it never returns, stop sending it, and restart this node.",
+                    type.getName(),
+                    (clock.getAsLong() - queryAt) / 1_000_000);
+        }
         long nanos = clock.getAsLong() - stepAt;
         return fold == null || nanos < TURN_NANOS
                 ? ""

@@ -72,6 +72,17 @@ final class AvailabilityMutants {
                 Mutant.of("overdue query stays with followers", SOURCE, "it waits for each one that is catching up")
                         .patch("core/client/Client.java", "queries.sendOverdueTo(leader, now);", "")
                         .caughtByUnitTest(CORE + "client.QueryTrackerTest#overdueQueryGoesToTheLeaderOnce"),
+                Mutant.of("running query sent on", SOURCE, "one endless query occupies every member")
+                        .patch("core/client/QueryTracker.java", "running.runsOn = from;", "")
+                        .caughtByUnitTest(
+                                CORE + "client.QueryTrackerTest#aRunningQueryGoesToNoOtherMemberUntilItsReportsStop"),
+                Mutant.of("type that occupies a quorum runs", SOURCE, "one bug occupies the last member too")
+                        .patch(
+                                "core/apply/leader/OccupiedMembers.java",
+                                "? nodes : List.of()",
+                                "? List.of() : List.of()")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.scenario.UnfinishedFoldsTest"
+                                + "#aTypeOfCommandIsRefusedOnlyWhileItOccupiesAQuorum"),
                 Mutant.of("all new voters still replay", SOURCE, "a shard's only replica moves too early")
                         .patch("core/log/MembershipCoordinator.java", "&& !replaying.containsAll(target.voters())", "")
                         .caughtByUnitTest(CORE + "log.LogChangeTest#replacesAllVotersOnlyWhenANewOneHasAppliedTheLog"),

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  * Sends typed queries to other nodes. It prefers the member that is likely to answer first, and temporarily skips one
  * that times out or refuses. A query has no effect, so it is retried elsewhere until its deadline, and the first reply
  * wins. Each node reads linearizably after it has received the query, so any reply reflects all commands that were
- * acknowledged before the query was submitted (thesis 6.4). Not thread-safe.
+ * acknowledged before the query was submitted (thesis 6.4).
+ *
+ * <p>A query stays with a member that reports its function as running. That cannot be interrupted, so each copy of a
+ * long or endless one would stall another member. Not thread-safe.
  */
 final class QueryTracker {
     /** The maximum number of pending queries. */
@@ -123,6 +126,12 @@ final class QueryTracker {
         int tries;
 
         long sentAt;
+
+        /** The node that is running its function, and until when that node's last report holds. */
+        @Nullable
+        String runsOn;
+
+        long runsUntil;
         /** The refusals since the last pause. */
         int refusals;
 
@@ -364,12 +373,18 @@ final class QueryTracker {
         if (!refused.gatewayId().equals(gatewayId)) {
             return;
         }
+        Asked running = open.get(refused.runningId());
+        if (refused.runningId() != 0 && running != null) {
+            running.runsOn = from;
+            running.runsUntil = now + settings.tNanos();
+            return;
+        }
         Asked asked = open.get(refused.id());
         if (asked != null && asked.refused == null && asked.asked.contains(from)) {
             asked.refused =
                     refused; // Even after the query has moved on, this may be the only reason that a node gives.
         }
-        if (asked == null || !asked.waiting || !from.equals(asked.node)) {
+        if (asked == null || !asked.waiting || !from.equals(asked.node) || asked.runsOn != null) {
             return;
         }
         if (asked.hold != null) {
@@ -464,7 +479,8 @@ final class QueryTracker {
         while (!timers.isEmpty() && Deadline.due(timers.first().timer, now)) {
             Asked asked = timers.first();
             timers.remove(asked);
-            if (isQueued(asked, now)) {
+            asked.runsOn = Deadline.due(asked.runsUntil, now) ? null : asked.runsOn;
+            if (asked.runsOn != null || isQueued(asked, now)) {
                 schedule(asked, now + settings.tNanos() / 2);
                 continue;
             }
@@ -479,6 +495,7 @@ final class QueryTracker {
     /** Resends this node's unanswered queries to other nodes. */
     void gone(String node, long now) {
         avoid(node, now);
+        timers.forEach(asked -> asked.runsOn = node.equals(asked.runsOn) ? null : asked.runsOn);
         resend(asked -> node.equals(asked.node));
     }
 
@@ -523,7 +540,7 @@ final class QueryTracker {
 
     private void resend(Predicate<Asked> which) {
         for (Asked asked : List.copyOf(timers)) {
-            if (asked.waiting && which.test(asked)) {
+            if (asked.waiting && asked.runsOn == null && which.test(asked)) {
                 timers.remove(asked);
                 asked.waiting = false;
                 enqueue(asked);

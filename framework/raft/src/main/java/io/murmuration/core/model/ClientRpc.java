@@ -314,7 +314,20 @@ public sealed interface ClientRpc extends Rpc {
      * @param refusal {@code OVERLOADED} if a limit is reached, otherwise {@code CLOSED}
      * @param why the problem on that node, as a sentence
      */
-    record QueryRefused(UUID gatewayId, long id, Refusal refusal, String why) implements ClientRpc {}
+    record QueryRefused(UUID gatewayId, long id, Refusal refusal, String why) implements ClientRpc {
+        /**
+         * Says that the function of the query with this id is running on the sender, which repeats this meanwhile. A
+         * node of 0.5.0 ignores it, because none of its queries has a negative id.
+         */
+        public static QueryRefused running(UUID gatewayId, long id) {
+            return new QueryRefused(gatewayId, -id, Refusal.CLOSED, "");
+        }
+
+        /** {@return the id that was passed to {@link #running}, or 0 if this is a refusal} */
+        public long runningId() {
+            return Math.max(0, -id);
+        }
+    }
 
     /**
      * Announces the address of a node without a replica. Its ClientActor sends this to Gateways periodically, because a

@@ -32,16 +32,41 @@ public sealed interface MachineRpc extends Rpc {
     }
 
     /**
-     * Names the command of a long dry run that occupies the sender's Machine, so that the next leader does not repeat
-     * it meanwhile. The sender's Election repeats it, and each replaces the previous one. Needs
-     * {@link FeatureLevel#LOGGED_RESULTS}.
+     * Names the long dry run or query that occupies the sender's Machine, so that it does not occupy all other members
+     * too. The sender's Election repeats it, and each replaces the previous one. Needs
+     * {@link FeatureLevel#LOGGED_RESULTS}, and a type needs {@link FeatureLevel#BOUNDED_REPLIES}.
      *
-     * @param command the command's fingerprint
+     * @param command the command's fingerprint, or the result of {@link #subject}
      * @param validNanos how long the report holds
      * @param overdue whether the fold has run so long that its caller should no longer wait
      */
     record StillFolding(String command, long validNanos, boolean overdue) implements MachineRpc {
         public static final StillFolding ENDED = new StillFolding("", 0, false);
+
+        private static final char SEPARATOR = '\n';
+
+        /** Joins a command's fingerprint, which is empty for a query, and the name of its type. */
+        public static String subject(String fingerprint, String type) {
+            return fingerprint + SEPARATOR + type;
+        }
+
+        public String fingerprint() {
+            int end = command.indexOf(SEPARATOR);
+            return end < 0 ? command : command.substring(0, end);
+        }
+
+        /** Empty if the report names none. */
+        public String type() {
+            int end = command.indexOf(SEPARATOR);
+            return end < 0 ? "" : command.substring(end + 1);
+        }
+
+        /** The report as the members of a group at this feature level understand it. */
+        public StillFolding at(int featureLevel) {
+            return featureLevel >= FeatureLevel.BOUNDED_REPLIES
+                    ? this
+                    : new StillFolding(fingerprint(), validNanos, overdue);
+        }
     }
 
     /**

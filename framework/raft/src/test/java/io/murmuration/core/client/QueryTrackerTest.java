@@ -158,6 +158,39 @@ class QueryTrackerTest {
     }
 
     @Test
+    void aRunningQueryGoesToNoOtherMemberUntilItsReportsStop() {
+        joined().ask(LONG);
+        Effect.SendQuery first = one();
+        for (int report = 0; report < 8; report++) {
+            reportRunning(first);
+            refuse(first, Refusal.CLOSED);
+            effects.addAll(client.leaderIs(report + 1, report % 2 == 0 ? "n1" : "n3", now));
+            pass(T.dividedBy(2));
+        }
+        assertThat(sent()).isEmpty();
+
+        pass(T);
+
+        assertThat(one().node()).isNotEqualTo(first.node());
+    }
+
+    @Test
+    void aRunningQueryMovesAtOnceWhenItsNodeIsGone() {
+        joined().ask(LONG);
+        Effect.SendQuery first = one();
+        reportRunning(first);
+
+        effects.addAll(client.gone(first.node(), now));
+
+        assertThat(one().node()).isNotEqualTo(first.node());
+    }
+
+    private void reportRunning(Effect.SendQuery to) {
+        effects.addAll(client.received(
+                to.node(), QueryRefused.running(to.rpc().gatewayId(), to.rpc().id()), now));
+    }
+
+    @Test
     void asksTheMembersInTurn() {
         joined();
 

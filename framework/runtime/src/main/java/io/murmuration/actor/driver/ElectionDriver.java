@@ -114,10 +114,11 @@ public final class ElectionDriver implements Effect.Port {
         }
     }
 
-    /** Speaks for a Machine that a dry run occupies. If the last message is lost, the report expires. */
+    /** Speaks for a Machine that a dry run or query occupies. If the last message is lost, the report expires. */
     private void reportFold(@Nullable StillFolding report) {
         if ((report != null || foldReported) && core.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS) {
-            replica.sendToMachines(host, core.members(), report == null ? StillFolding.ENDED : report);
+            StillFolding sent = report == null ? StillFolding.ENDED : report;
+            replica.sendToMachines(host, core.members(), sent.at(core.members().featureLevel()));
         }
         foldReported = report != null;
     }

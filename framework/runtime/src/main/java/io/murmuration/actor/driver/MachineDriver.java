@@ -1,6 +1,7 @@
 package io.murmuration.actor.driver;
 
 import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.FoldTimer;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.PurgeStep;
@@ -18,6 +19,7 @@ import io.murmuration.core.apply.HashJob;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.Port;
+import io.murmuration.core.apply.QueryMonitor;
 import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.apply.Reader;
 import io.murmuration.core.apply.ResultTracker;
@@ -71,6 +73,7 @@ public final class MachineDriver implements Port {
     private final ShrinkWatch shrinkage = new ShrinkWatch();
     private final GrowthWatch growth;
     private DiskSpace.@Nullable Claim files;
+    private @Nullable UnfinishedQueries queries;
     private boolean loggedSkipped;
     private boolean checkedRows;
     private long obsoleteUntil;
@@ -141,6 +144,11 @@ public final class MachineDriver implements Port {
     /** Reserves disk space for compacting the table, and for a state that grows. Called before the first message. */
     public void useDisk(DiskSpace space) {
         files = space.claim(DiskSpace.Use.TABLES, wake);
+    }
+
+    /** Lets the other members learn of long queries, and heeds their reports. Called before the first message. */
+    public void timeQueriesBy(FoldTimer folds) {
+        queries = new UnfinishedQueries(folds, () -> core.appliedState().members(), host::nanos);
     }
 
     /** Called once, before any message. */
@@ -326,9 +334,7 @@ public final class MachineDriver implements Port {
         } else if (message instanceof MachineMessage.ForLeader m) {
             return leading.receive(m);
         } else if (message instanceof MachineMessage.Read m) {
-            return core.read(
-                    m.index(),
-                    (state, index) -> m.reader().accept(new ReadContext(state, index, core.appliedState(), feed)));
+            return core.read(m.index(), (state, index) -> m.reader().accept(contextOf(state, index)));
         } else if (message instanceof MachineMessage.Watch m) {
             return core.watches().ask(m.question());
         } else if (message instanceof ReplyPath m) {
@@ -412,6 +418,9 @@ public final class MachineDriver implements Port {
         }
         if (wire.body() instanceof MachineRpc.StillFolding report && replica.owns(wire)) {
             leading.stillFolding(wire.from(), report);
+            if (queries != null) {
+                queries.reported(wire.from().node(), report);
+            }
             return List.of();
         }
         if (wire.body() instanceof MachineRpc.KeySpace space && replica.owns(wire)) {
@@ -424,6 +433,10 @@ public final class MachineDriver implements Port {
         host.accepted(wire);
         exchange.reported(wire.from(), hash);
         return core.reported(wire.from(), hash);
+    }
+
+    private ReadContext contextOf(Object state, long index) {
+        return new ReadContext(state, index, core.appliedState(), feed, queries == null ? QueryMonitor.NONE : queries);
     }
 
     private void perform(List<Effect> effects) {

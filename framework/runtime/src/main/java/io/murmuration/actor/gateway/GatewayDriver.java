@@ -377,20 +377,21 @@ public final class GatewayDriver implements ClientDriver.Host {
         } else if (forwardsQueries(KeyedCommand.isKeyed(query.query()))) {
             RemoteQueryHandler.refuse(node, toOtherGateway, wire, query, NOT_CURRENT);
         } else if (!waits.serve(wire, query)) {
+            Runnable running = () -> RemoteQueryHandler.reportRunning(node, toOtherGateway, wire, query);
             remoteQueries.serve(
                     known,
                     wire.from().node(),
                     query,
                     nanos(),
                     completions::run,
-                    (read, delayed) ->
-                            port.tell(new GatewayMessage.Task("query decoded", () -> onDecoded(read, delayed))));
+                    (read, delayed) -> port.tell(
+                            new GatewayMessage.Task("query decoded", () -> onDecoded(read, delayed, running))));
         }
     }
 
-    private void onDecoded(GatewayMessage.Read read, Consumer<String> delayed) {
+    private void onDecoded(GatewayMessage.Read read, Consumer<String> delayed, Runnable running) {
         Request request = new Request(++lastNumber, read.askedAt(), read.deadline());
-        reads.put(request.number(), new PendingRead(read, delayed));
+        reads.put(request.number(), new PendingRead(read, delayed, running));
         reportDelaysLater();
         driver.perform(client.read(request, nanos()));
         passOnQueries();
@@ -405,15 +406,29 @@ public final class GatewayDriver implements ClientDriver.Host {
         }
     }
 
-    /** Tells other nodes why their queries are slow. */
+    /** Tells other nodes why their queries are slow, and moves those of this node that wait for a long one. */
     private void reportDelays() {
         reportsDelays = false;
         long now = nanos();
         boolean queueMoves = readQueue != null && readQueue.isMoving(now);
+        boolean reading = activity.ongoingNanos(MachineActivity.Kind.READING) > 0;
         for (PendingRead read : reads.values()) {
+            if (reading) {
+                read.reportRunning();
+            }
             if (!replicaUp || read.reportDelay(group, activity, leads.get(), queueMoves, now)) {
                 reportDelaysLater();
             }
+        }
+        if (reading) {
+            passOnQueries();
+            watchLongQuery();
+        }
+    }
+
+    private void watchLongQuery() {
+        if (!reads.isEmpty() && activity.ongoingNanos(MachineActivity.Kind.READING) > 0) {
+            reportDelaysLater();
         }
     }
 
@@ -432,7 +447,13 @@ public final class GatewayDriver implements ClientDriver.Host {
     }
 
     private boolean forwards(GatewayMessage.Read read) {
-        return forwardsQueries(read.query() instanceof KeyLookup);
+        return forwardsQueries(read.query() instanceof KeyLookup) || waitsForLongQuery(read);
+    }
+
+    /** Queries of the long one's own type stay, because they might occupy the other members too. */
+    private boolean waitsForLongQuery(GatewayMessage.Read read) {
+        Class<?> running = activity.folds().longQuery();
+        return running != null && voters.size() > 1 && read.query() instanceof TypedRead own && own.type() != running;
     }
 
     private void checkLagLater() {
@@ -475,7 +496,7 @@ public final class GatewayDriver implements ClientDriver.Host {
 
     /** Moves the pending queries, whose index this replica may apply late or never. */
     private void passOnQueries() {
-        if (!forwardsQueries(false)) {
+        if (!forwardsQueries(false) && activity.folds().longQuery() == null) {
             return;
         }
         Predicate<PendingRead> movable = read ->
@@ -807,6 +828,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         if (!leads.get() && handedOver.applied < query.index() && lag.waitsFor(query.index())) {
             checkLagLater();
         }
+        watchLongQuery();
         ReadsDone done = new ReadsDone(query.handedOver(), query.numbers());
         CompletionDispatcher readers = completions.forAnotherThread();
         ReadBatch batch = new ReadBatch(asked, Objects.requireNonNull(readQueue), readers, port, done, answers);

@@ -24,6 +24,7 @@ import io.murmuration.actor.status.Explainer;
 import io.murmuration.actor.status.ReplicaCheck;
 import io.murmuration.actor.status.ReplicaView;
 import io.murmuration.actor.watch.WatchStreams;
+import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.apply.ReadHandler;
@@ -124,7 +125,9 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
         return submitter.call(
                 timeout,
                 call -> new GatewayMessage.Read(
-                        context -> unshared(evaluator.answer(context, query), query),
+                        new TypedRead(
+                                SealedTypes.classOf(query),
+                                context -> unshared(evaluator.answer(context, query), query)),
                         false,
                         call.askedAt(),
                         call.deadline(),

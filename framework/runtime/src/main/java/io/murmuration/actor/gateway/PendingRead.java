@@ -32,7 +32,15 @@ final class PendingRead {
     /** Sends the reason for a delay to the client node; null for a local caller, and once it has been sent. */
     private @Nullable Consumer<String> remoteCaller;
 
+    /** Tells the client node that the function is running; null for a local caller. */
+    private final @Nullable Runnable runningReport;
+
     PendingRead(GatewayMessage.Read read, @Nullable Consumer<String> remoteCaller) {
+        this(read, remoteCaller, null);
+    }
+
+    PendingRead(GatewayMessage.Read read, @Nullable Consumer<String> remoteCaller, @Nullable Runnable runningReport) {
+        this.runningReport = runningReport;
         this.read = read;
         this.remote = remoteCaller != null;
         this.remoteCaller = remoteCaller;
@@ -80,6 +88,13 @@ final class PendingRead {
                 throw disk; // the replica stops, and the read is repeated like any other that it has not answered
             }
             completions.decided(outcome(), caller -> caller.fail(failure));
+        }
+    }
+
+    /** Tells a remote caller if the function is running. */
+    void reportRunning() {
+        if (runningReport != null && running && !outcome().isSettled()) {
+            runningReport.run();
         }
     }
 

@@ -13,6 +13,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.machine.spi.EntityRefused;
+import java.time.Duration;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,8 @@ public final class QueryEvaluator {
     private static final Logger LOG = LoggerFactory.getLogger(QueryEvaluator.class);
     /** Limits the text of an exception, which must fit into a message. */
     private static final int DESCRIPTION_CHARS_MAX = 4_096;
+
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final String group;
     private final StateMachine<Object> machine;
@@ -67,6 +70,10 @@ public final class QueryEvaluator {
 
     /** Runs on the Machine's thread. */
     Object answer(ReadContext context, Query<?> query) {
+        String refusal = context.queries().begins(SealedTypes.classOf(query));
+        if (refusal != null) {
+            throw new NotAppliedException.Overloaded(refusal, RETRY_AFTER);
+        }
         try {
             return query instanceof FeedQuery<?> asked
                     ? Objects.requireNonNull(context.feed()).answer(asked)
@@ -92,6 +99,8 @@ public final class QueryEvaluator {
                             : " Fix the query handler: it must return a result in every state."));
             failed.addSuppressed(thrown);
             throw failed;
+        } finally {
+            context.queries().ends();
         }
     }
 

@@ -92,6 +92,12 @@ final class RemoteQueryHandler {
         toGateway.accept(wire.from().node(), new Wire(wire.group(), new Peer(node, query.gatewayId()), refused));
     }
 
+    /** Keeps the client from sending a query whose function is running here to another node. */
+    static void reportRunning(String node, BiConsumer<String, Wire> toGateway, Wire wire, ClientRpc.Query query) {
+        ClientRpc running = ClientRpc.QueryRefused.running(query.gatewayId(), query.id());
+        toGateway.accept(wire.from().node(), new Wire(wire.group(), new Peer(node, query.gatewayId()), running));
+    }
+
     /**
      * Answers a query.
      *

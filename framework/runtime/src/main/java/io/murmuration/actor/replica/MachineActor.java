@@ -88,8 +88,9 @@ public final class MachineActor {
                     core.appliedState().evaluator().reportTo(refs.folds(), false);
                     if (core.blueprint().machine().options().entities()) {
                         var codec = core.blueprint().codec();
-                        refs.folds().identifyBy(entry -> UnfinishedFolds.fingerprint(entry, codec));
+                        refs.folds().identifyBy(entry -> UnfinishedFolds.subject(entry, codec));
                     }
+                    driver.timeQueriesBy(refs.folds());
                     driver.useDisk(NodeDiskSpace.of(actor.getSystem()));
                     driver.start();
                     return running(

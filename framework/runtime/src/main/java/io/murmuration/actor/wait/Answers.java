@@ -129,7 +129,7 @@ final class Answers {
                 return next;
             } catch (TableFailed disk) {
                 throw disk; // the replica stops, and other members answer
-            } catch (NotAppliedException.QueryFailed failed) {
+            } catch (NotAppliedException.QueryFailed | NotAppliedException.Overloaded failed) {
                 return new Answer.Failed(String.valueOf(failed.getMessage()));
             } catch (Throwable any) {
                 Throwable thrown = ApplicationErrors.caught(any);

@@ -10,9 +10,16 @@ import org.jspecify.annotations.Nullable;
  * @param index the last index that it includes
  * @param replica holds the timers, effects and idempotency keys
  * @param feed null if the machine publishes no events
+ * @param queries must be asked before a query's function runs
  */
 public record ReadContext(
         Object state,
         long index,
         AppliedState<?> replica,
-        @Nullable FeedReader feed) {}
+        @Nullable FeedReader feed,
+        QueryMonitor queries) {
+    /** A context in which every query may run. */
+    public ReadContext(Object state, long index, AppliedState<?> replica, @Nullable FeedReader feed) {
+        this(state, index, replica, feed, QueryMonitor.NONE);
+    }
+}

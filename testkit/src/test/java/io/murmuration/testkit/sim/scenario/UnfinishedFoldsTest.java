@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.NotAppliedException;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.leader.UnfinishedFolds;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc.StillFolding;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -46,8 +47,12 @@ final class UnfinishedFoldsTest {
     }
 
     private void send(StillFolding report) {
+        send(first, report);
+    }
+
+    private void send(SimNode from, StillFolding report) {
         group.transmit(
-                first, ActorKind.ELECTION, "n2", ActorKind.MACHINE, new Wire(first.groupId(), first.self(), report));
+                from, ActorKind.ELECTION, "n2", ActorKind.MACHINE, new Wire(from.groupId(), from.self(), report));
     }
 
     private Object sumAfter(Add add) {
@@ -67,6 +72,31 @@ final class UnfinishedFoldsTest {
 
         assertThat(waiting.failure).isNull();
         assertThat(sumAfter(new Add(1))).isEqualTo(new Sum(102));
+    }
+
+    @Test
+    void aTypeOfCommandIsRefusedOnlyWhileItOccupiesAQuorum() {
+        SimNode third = group.node("n3");
+        StillFolding other = new StillFolding(
+                StillFolding.subject("other", Add.class.getName()), 20 * MixedReleases.T.toNanos(), true);
+        send(other);
+        assertThat(group.transferTo(second).failure).isNull();
+        assertThat(sumAfter(new Add(1))).isEqualTo(new Sum(1));
+
+        send(third, other);
+        group.pass(100);
+        assertThat(group.ask(second, new Add(2)).failure).hasMessageContaining("has not returned on n1, n3");
+
+        send(third, StillFolding.ENDED);
+        group.pass(100);
+        assertThat(sumAfter(new Add(4))).isEqualTo(new Sum(5));
+    }
+
+    @Test
+    void membersOfEarlierReleasesGetOnlyTheFingerprint() {
+        StillFolding report = new StillFolding(StillFolding.subject("9f86", "Add"), 1, true);
+
+        assertThat(report.at(FeatureLevel.LOGGED_RESULTS)).isEqualTo(new StillFolding("9f86", 1, true));
     }
 
     @Test

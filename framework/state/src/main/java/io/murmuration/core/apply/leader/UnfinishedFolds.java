@@ -1,28 +1,28 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.apply.leader.OccupiedMembers.Report;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.MachineRpc.StillFolding;
-import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.spi.Relayed;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The commands whose dry runs still occupy former leaders. A fold cannot be interrupted, so the leader does not begin
- * one of these, and a fold that never returns costs one member. The refusal is logged, and a duplicate is recognized
- * before it, so no report can falsify an outcome. It holds one report for each node. Not thread-safe.
+ * one of these, and a fold that never returns costs one member. Other commands may meet the same bug, so once one type
+ * occupies a quorum, the leader begins none of that type. The refusal is logged, and a duplicate is recognized before
+ * it, so no report can falsify an outcome. Not thread-safe.
  */
 public final class UnfinishedFolds {
-    private record Report(String node, StillFolding fold, long expiresAt) {}
-
-    private final Map<String, Report> reports = new TreeMap<>();
+    private final OccupiedMembers occupied = new OccupiedMembers();
 
     UnfinishedFolds() {}
 
@@ -51,44 +51,64 @@ public final class UnfinishedFolds {
         }
     }
 
+    /** What a report says about an entry's command. */
+    public static String subject(PreparedEntry entry, Codec codec) {
+        return StillFolding.subject(fingerprint(entry, codec), typeOf(entry, codec));
+    }
+
+    private static String typeOf(PreparedEntry entry, Codec codec) {
+        Encoded command = Objects.requireNonNull(entry.command());
+        try {
+            return FoldFailed.nameOf(codec.decode(command));
+        } catch (Throwable unreadable) {
+            ApplicationErrors.rethrowIfFatal(unreadable);
+            return command.manifest();
+        }
+    }
+
     void reported(String node, StillFolding fold, long now) {
-        reports.put(node, new Report(node, fold, Deadline.after(now, fold.validNanos())));
+        occupied.reported(node, fold, now);
     }
 
     void expire(long now) {
-        if (!reports.isEmpty()) {
-            reports.values().removeIf(report -> Deadline.due(report.expiresAt(), now));
-        }
+        occupied.expire(now);
     }
 
     /** Why an entry's command must not be folded now, or null. */
     @Nullable
     Refusal refusal(PreparedEntry next, AppliedState<?> state) {
-        Report report = reportOf(next, state);
-        return report == null
-                ? null
-                : new Refusal(
-                                FailureCause.FOLD_UNFINISHED,
-                                "The command was not applied, because its fold has not returned on " + report.node()
-                                        + ", and could occupy this leader too. The findings of " + report.node()
-                                        + " name the command and the remedy.")
-                        .awaiting("a fold on " + report.node());
+        List<Report> reports = reportsOf(next, state);
+        if (reports.isEmpty()) {
+            return null;
+        }
+        String nodes = reports.stream().map(Report::node).collect(Collectors.joining(", "));
+        return new Refusal(
+                        FailureCause.FOLD_UNFINISHED,
+                        "The command was not applied, because its fold has not returned on " + nodes
+                                + ", and could occupy this leader too. The findings of " + nodes
+                                + " name the command and the remedy.")
+                .awaiting("a fold on " + nodes);
     }
 
     /** Whether the command is withheld for a fold that may merely be slow. */
     boolean mayEndSoon(PreparedEntry next, AppliedState<?> state) {
-        Report report = reportOf(next, state);
-        return report != null && !report.fold().overdue();
+        return reportsOf(next, state).stream().anyMatch(report -> !report.work().overdue());
     }
 
-    private @Nullable Report reportOf(PreparedEntry next, AppliedState<?> state) {
-        if (reports.isEmpty() || !state.logsResults()) {
-            return null;
+    /** The reports of this very command, or else those of a quorum about its type. */
+    private List<Report> reportsOf(PreparedEntry next, AppliedState<?> state) {
+        if (occupied.isEmpty() || !state.logsResults()) {
+            return List.of();
         }
-        String command = fingerprint(next, state.blueprint().codec());
-        return reports.values().stream()
-                .filter(report -> report.fold().command().equals(command))
-                .findFirst()
-                .orElse(null);
+        Codec codec = state.blueprint().codec();
+        String command = fingerprint(next, codec);
+        List<Report> same = occupied.matching(work -> work.fingerprint().equals(command));
+        if (!same.isEmpty() || next.command() == null) {
+            return same;
+        }
+        String type = typeOf(next, codec);
+        return occupied.quorumOccupiedBy(type, state.members()).isEmpty()
+                ? List.of()
+                : occupied.matching(work -> work.type().equals(type));
     }
 }
