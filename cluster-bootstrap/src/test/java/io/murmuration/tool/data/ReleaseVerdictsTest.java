@@ -188,6 +188,36 @@ final class ReleaseVerdictsTest extends DataFiles {
         return filled(release, 0, 8).restore(backup).shards.getFirst().schema().refusals();
     }
 
+    record Binder(Diaries.Diary first, Diaries.Diary second) {}
+
+    /** Means five pages, which the inner migration then doubles. */
+    static final class BuildsDiary extends Tripled {
+        @Override
+        public JsonNode transform(int from, JsonNode json) {
+            ((ObjectNode) json).putObject("second").put("pages", 5);
+            return json;
+        }
+    }
+
+    @Test
+    void aValueThatAMigrationBuildsFromNodesIsReportedIfItIsMigratedAgain() throws IOException {
+        Diaries.Diary empty = new Diaries.Diary(0);
+        StateMachine<?> binders = Entities.startingFrom(
+                        new Binder(empty, empty), Diaries.Write.class, Diaries.Write::diary)
+                .on(
+                        Diaries.Write.class,
+                        (binder, write, meta) -> Applied.of(new Binder(new Diaries.Diary(1), empty), 0L))
+                .kind("clocks", Diaries.clocks())
+                .build();
+        String outer = Migrations.PATH + ".\"" + Binder.class.getName() + "\"=\"" + BuildsDiary.class.getName() + "\"";
+        try (Application first = Diaries.start(binders);
+                Application second = Diaries.start(binders, next(), Diaries.MIGRATION + "\n" + outer)) {
+            assertThat(check(second, filled(first, 0, 8).backUp(next())).lines())
+                    .anyMatch(line ->
+                            line.toString().matches(".*Binder builds a value of .*Diary from nodes.*putPOJO.*"));
+        }
+    }
+
     record Note(String text) {}
 
     interface AsUuid {

@@ -148,6 +148,17 @@ public final class MigrationSamples {
         return all;
     }
 
+    /** Describes each migration that has so far built an inner value whose meaning depends on its version. */
+    public List<String> doubts() {
+        return cbor.migrations().all().stream()
+                .filter(migration -> !migration.doubtful().isEmpty())
+                .map(migration -> "The migration of " + migration.type() + " builds a value of "
+                        + String.join(", ", migration.doubtful()) + " from nodes. It counts as the stored version of"
+                        + " that class, which can differ between entities, and is migrated afterwards. Build it as a"
+                        + " Java object in today's form, as in node.putPOJO(name, value), which is never migrated.")
+                .toList();
+    }
+
     /** One change for each migration that contradicts a recorded sample. */
     public List<Change> changesSince(ReleaseFacts facts) {
         Map<String, Change> changes = new TreeMap<>();

@@ -128,8 +128,14 @@ class NestedMigrationsTest {
     }
 
     @Test
-    void aStoredValueBesideABuiltOneDoesNotShowItsVersion() {
-        assertThatThrownBy(() -> migrated("beside")).hasMessageContainingAll(Money.class.getName(), "putPOJO");
+    void aBuiltValueHasTheVersionOfAStoredOneBesideIt() {
+        assertThat(migrated("beside").sums()).containsExactly(new Money(25_000), new Money(300));
+        assertThat(doubtsOf(after))
+                .anyMatch(doubt -> doubt.matches(".*Account builds a value of .*Money from nodes.*"));
+    }
+
+    private static List<String> doubtsOf(Codec codec) {
+        return ((GroupCodec) codec).migrationSamples().doubts();
     }
 
     record Price(long amount, String currency) {}
@@ -172,14 +178,12 @@ class NestedMigrationsTest {
     }
 
     @Test
-    void theStoredVersionOfAClassDoesNotShowThatOfABuiltValue() {
-        assertThatThrownBy(() -> purse("current", "+" + Price.class.getName() + "#2"))
-                .hasMessageContainingAll(Price.class.getName(), "putPOJO");
-    }
+    void aBuiltValueHasTheStoredVersionOfItsClassAndIsReportedIfThatMatters() {
+        String second = "+" + Price.class.getName() + "#2";
+        assertThat(purse("cents", second)).isEqualTo(new Purse(new Price(250, "EUR")));
+        assertThat(doubtsOf(purses)).isEmpty();
 
-    @Test
-    void refusesABuiltValueThatCouldBeOfAVersionInBetween() {
-        assertThatThrownBy(() -> purse("cents", "")).hasMessageContainingAll(Price.class.getName(), "putPOJO");
-        assertThat(purse("cents", "+" + Price.class.getName() + "#2")).isEqualTo(new Purse(new Price(250, "EUR")));
+        assertThat(purse("current", second)).isEqualTo(new Purse(new Price(250, "EUR")));
+        assertThat(doubtsOf(purses)).singleElement().asString().contains(Price.class.getName(), "putPOJO");
     }
 }

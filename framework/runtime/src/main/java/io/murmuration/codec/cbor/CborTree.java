@@ -205,8 +205,18 @@ public final class CborTree {
         private final JsonParser in;
         private @Nullable Map<String, JsonNode> fields;
 
-        LazyFields(JsonParser in) {
+        private final boolean keepsOriginal;
+        private @Nullable JsonNode original;
+
+        LazyFields(JsonParser in, boolean keepsOriginal) {
             this.in = in;
+            this.keepsOriginal = keepsOriginal;
+        }
+
+        /** A copy of the object as it was read, if one is kept. */
+        @Nullable
+        JsonNode original() {
+            return original;
         }
 
         ObjectNode asNode() {
@@ -222,6 +232,7 @@ public final class CborTree {
             try {
                 if (fields == null) {
                     fields = fields(in);
+                    original = keepsOriginal ? new TaggedObject(CborTags.NONE, fields).deepCopy() : null;
                 }
                 return fields;
             } catch (IOException e) {

@@ -12,8 +12,11 @@ import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.core.model.Codec.CodecException;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,18 +24,35 @@ import org.jspecify.annotations.Nullable;
  * The result of a migration while it is decoded. It tells the migrations of the values inside which of them come from
  * the stored data, and which the outer migration has built. Not thread-safe.
  *
- * <p>A stored value has the version in the manifest, and a Java object is in the current form. Nothing shows for which
- * version of its class a built value was written, so it is refused unless all versions that can read it agree.
+ * <p>A built value has the version in which its class is stored, and a Java object is in the current form. But a
+ * manifest looks the same for version 1 of a class as for data without that class. Unless the data shows which is true,
+ * a built value that can be read in both forms is therefore refused.
  */
 final class MigratedTree {
     private final Migration.Step builder;
     private final JsonParser in;
     private final JsonNode result;
+    private final @Nullable JsonNode original;
+    private final @Nullable MigratedTree outer;
 
-    MigratedTree(Migration.Step builder, JsonParser in, JsonNode result) {
+    // Shared by the trees within the outermost one.
+    private final Set<Class<?>> storedClasses;
+    private final Map<Class<?>, Migration.Step> ambiguous;
+
+    /** The {@code original} is a copy of the migration's input, if one was kept. */
+    MigratedTree(
+            Migration.Step builder,
+            JsonParser in,
+            JsonNode result,
+            @Nullable JsonNode original,
+            @Nullable MigratedTree outer) {
         this.builder = builder;
         this.in = in;
         this.result = result;
+        this.original = original;
+        this.outer = outer;
+        this.storedClasses = outer == null ? new HashSet<>() : outer.storedClasses;
+        this.ambiguous = outer == null ? new LinkedHashMap<>() : outer.ambiguous;
     }
 
     /** The node at a position of the parser, or the Java object that contains it. */
@@ -54,6 +74,17 @@ final class MigratedTree {
 
     static boolean isBuilt(JsonNode node) {
         return !node.isMissingNode() && !CborTree.isStored(node);
+    }
+
+    /** Whether a built object has replaced a stored one with the same fields, which is an edit of that value. */
+    boolean replacesStored(JsonStreamContext position, JsonNode built) {
+        JsonNode before = original == null ? null : original.at(position.pathAsPointer());
+        return before != null
+                && before.isObject()
+                && CborTree.isStored(before)
+                && built.isObject()
+                && before.size() == built.size()
+                && built.properties().stream().allMatch(field -> before.has(field.getKey()));
     }
 
     /** Whether a node is a Java object that is, or may contain, an instance of such a class. */
@@ -101,9 +132,38 @@ final class MigratedTree {
         return built ? CborTree.asBuilt(parsed) : parsed;
     }
 
-    CodecException ambiguity(Class<?> type, Migration.Step stored, Migration.Step other) {
-        String why = "its result has a new " + type.getName() + ", which could be in version " + stored.from()
-                + " or in version " + other.from()
+    void noteStored(Class<?> type) {
+        storedClasses.add(type);
+    }
+
+    boolean hasStored(Class<?> type) {
+        return storedClasses.contains(type);
+    }
+
+    /** The classes that {@code check-release} asks the author of this tree's migration to look at. */
+    Set<String> doubtful() {
+        return builder.migration().doubtful();
+    }
+
+    void noteAmbiguous(Class<?> type, Migration.Step step) {
+        ambiguous.put(type, step);
+    }
+
+    /** Called when the tree is decoded. Only the outermost one has seen all values. */
+    void requireUnambiguous() {
+        if (outer != null) {
+            return;
+        }
+        ambiguous.forEach((type, step) -> {
+            if (!storedClasses.contains(type)) {
+                throw ambiguity(type, step);
+            }
+        });
+    }
+
+    CodecException ambiguity(Class<?> type, Migration.Step step) {
+        String why = "its result has a new " + type.getName() + ", which could be in version " + step.from()
+                + " or in the current version " + step.migration().current()
                 + ". Build that value as a Java object, as in node.putPOJO(name, value), which is never migrated";
         return builder.migration().failed(builder.from(), why, null);
     }

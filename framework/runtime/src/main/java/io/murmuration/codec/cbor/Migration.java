@@ -6,6 +6,8 @@ import io.murmuration.actor.cbor.Migrations;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.machine.internal.ApplicationErrors;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -16,17 +18,22 @@ import org.jspecify.annotations.Nullable;
  * One of the application's migrations, with its versions read once and its failures explained.
  *
  * @param type the name of the class that it is configured for
+ * @param doubtful the classes of which it has built a value from nodes that two of their versions read differently
  */
-public record Migration(String type, JacksonMigration code, int current, int supported) {
+public record Migration(String type, JacksonMigration code, int current, int supported, Set<String> doubtful) {
     /** Members announce each version that they can read. */
     private static final int VERSION_MAX = 1_000;
 
     /** A migration and the version that it has to convert. */
     public record Step(Migration migration, int from) {
-        /** The steps from each further version on the way to the current one, including that. */
+        /** A manifest omits version 1, and so does not show whether the data has the class at all. */
+        boolean isAssumed() {
+            return from == 1;
+        }
+
+        /** The steps from each later version, including the current one. */
         List<Step> later() {
-            return IntStream.rangeClosed(Math.min(from, migration.current), Math.max(from, migration.current))
-                    .filter(version -> version != from)
+            return IntStream.rangeClosed(from + 1, migration.current)
                     .mapToObj(version -> new Step(migration, version))
                     .toList();
         }
@@ -54,7 +61,8 @@ public record Migration(String type, JacksonMigration code, int current, int sup
             var constructor = found.asSubclass(JacksonMigration.class).getDeclaredConstructor();
             constructor.setAccessible(true);
             JacksonMigration code = constructor.newInstance();
-            made = new Migration(type, code, code.currentVersion(), code.supportedForwardVersion());
+            made = new Migration(
+                    type, code, code.currentVersion(), code.supportedForwardVersion(), new ConcurrentSkipListSet<>());
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
             throw Migrations.invalid(
                     type,

@@ -134,20 +134,21 @@ public final class MigrationModule extends Module {
                 return standard.deserializeKey(stored, context);
             }
             Object key = migrated(step, stored, context);
-            if (MigratedTree.isBuilt(map)) {
-                for (Migration.Step other : step.later()) {
-                    if (isOtherKey(other, stored, key, context)) {
-                        throw outer.ambiguity(type.getRawClass(), step, other);
-                    }
+            if (!MigratedTree.isBuilt(map)) {
+                outer.noteStored(type.getRawClass());
+            } else if (isOtherKey(stored, key, context)) {
+                outer.doubtful().add(type.getRawClass().getName());
+                if (step.isAssumed()) {
+                    outer.noteAmbiguous(type.getRawClass(), step);
                 }
             }
             return key;
         }
 
-        private boolean isOtherKey(Migration.Step step, String text, Object key, DeserializationContext context) {
+        private boolean isOtherKey(String text, Object key, DeserializationContext context) {
             try {
-                return !key.equals(migrated(step, text, context));
-            } catch (IOException | CodecException otherVersion) {
+                return !key.equals(standard.deserializeKey(text, context));
+            } catch (IOException notCurrent) {
                 return false;
             }
         }
@@ -192,19 +193,26 @@ public final class MigrationModule extends Module {
             if (!CborTree.isAtObject(in)) {
                 return migrate(step, CborTree.read(in), context);
             }
-            CborTree.LazyFields fields = new CborTree.LazyFields(in);
+            CborTree.LazyFields fields = new CborTree.LazyFields(in, needsOriginal(context));
             JsonNode stored = fields.asNode();
             JsonNode migrated = step.transform(stored);
             if (migrated == stored && !fields.isRead()) {
                 return super.deserialize(in, context);
             }
             fields.read();
-            return read(step, migrated, context);
+            return read(step, migrated, fields.original(), context);
+        }
+
+        private boolean needsOriginal(DeserializationContext context) {
+            return context.getAttribute(Steps.class) instanceof Steps steps
+                    && steps.byClass().size() > 1
+                    && steps.byClass().values().stream().anyMatch(Migration.Step::isAssumed);
         }
 
         private Object migrate(Migration.Step step, JsonNode stored, DeserializationContext context)
                 throws IOException {
-            return read(step, step.transform(stored), context);
+            JsonNode original = needsOriginal(context) ? stored.deepCopy() : null;
+            return read(step, step.transform(stored), original, context);
         }
 
         /** Reads a value inside the result of another migration, which may have built it. */
@@ -219,48 +227,83 @@ public final class MigrationModule extends Module {
             }
             JsonNode tree = MigratedTree.withOrigins(
                     CborTree.read(in), source, each -> stepOf(context.constructType(each), context) != null);
-            return MigratedTree.isBuilt(source) ? readBuilt(outer, step, tree, context) : migrate(step, tree, context);
-        }
-
-        /** A tree after a migration, and its value. */
-        private record Reading(JsonNode tree, Object value) {}
-
-        /** Reads a built value in the stored version of its class, unless a later version reads it as another one. */
-        private Object readBuilt(MigratedTree outer, Migration.Step step, JsonNode tree, DeserializationContext context)
-                throws IOException {
-            Reading stored = tryToRead(step, tree, context);
-            for (Migration.Step later : step.later()) {
-                Reading other = tryToRead(later, tree, context);
-                if (other != null && (stored == null || contradicts(other, stored))) {
-                    throw outer.ambiguity(type.getRawClass(), step, later);
-                }
+            if (MigratedTree.isBuilt(source)
+                    && !outer.doubtful().contains(type.getRawClass().getName())
+                    && dependsOnVersion(step, tree, context)) {
+                outer.doubtful().add(type.getRawClass().getName());
             }
-            return stored != null ? stored.value() : migrate(step, tree, context);
-        }
-
-        /** Returns null if the tree is not in the version that the step converts. */
-        private @Nullable Reading tryToRead(Migration.Step step, JsonNode tree, DeserializationContext context)
-                throws IOException {
+            if (!MigratedTree.isBuilt(source) || outer.replacesStored(position, tree)) {
+                outer.noteStored(type.getRawClass());
+                return migrate(step, tree, context);
+            }
+            Object current = step.isAssumed() ? asCurrent(step, tree, context) : null;
+            if (current == null) {
+                return migrate(step, tree, context);
+            }
             try {
                 JsonNode migrated = step.transform(tree.deepCopy());
-                return new Reading(migrated, read(step, migrated, context));
+                Object value = read(step, migrated, null, context);
+                if (!migrated.equals(tree) && !value.equals(current) && !fillsField(tree, migrated, current)) {
+                    outer.noteAmbiguous(type.getRawClass(), step);
+                }
+                return value;
+            } catch (CodecException failure) {
+                if (outer.hasStored(type.getRawClass())) {
+                    throw failure;
+                }
+                throw outer.ambiguity(type.getRawClass(), step);
+            }
+        }
+
+        /** Whether a later version of the class would read a tree as another value than the stored version does. */
+        private boolean dependsOnVersion(Migration.Step step, JsonNode tree, DeserializationContext context)
+                throws IOException {
+            JsonNode stored = tryToTransform(step, tree);
+            Object value = stored == null ? null : asCurrent(step, stored, context);
+            if (stored == null || value == null) {
+                return false;
+            }
+            for (Migration.Step later : step.later()) {
+                JsonNode migrated = tryToTransform(later, tree);
+                if (migrated != null && !migrated.equals(stored)) {
+                    Object other = asCurrent(later, migrated, context);
+                    if (other != null && !other.equals(value) && !fillsField(migrated, stored, other)) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        }
+
+        private static @Nullable JsonNode tryToTransform(Migration.Step step, JsonNode tree) {
+            try {
+                return step.transform(tree.deepCopy());
             } catch (CodecException otherVersion) {
                 return null;
             }
         }
 
-        /** A reading does not count if it lacks a field that the current form always has, and that the other fills. */
-        private boolean contradicts(Reading other, Reading stored) throws IOException {
-            if (other.tree().equals(stored.tree()) || other.value().equals(stored.value())) {
-                return false;
+        /** The value of a tree without this class's migration, or null if it is not in the current form. */
+        private @Nullable Object asCurrent(Migration.Step step, JsonNode tree, DeserializationContext context)
+                throws IOException {
+            try {
+                return read(step, tree, null, context);
+            } catch (CodecException notCurrent) {
+                return null;
             }
-            JsonNode written = module.tagged.readTree(form().write(other.value(), WriteMode.TAGGED));
-            return stored.tree().properties().stream()
-                    .noneMatch(field -> !other.tree().has(field.getKey()) && written.has(field.getKey()));
+        }
+
+        /** Whether the migration adds a field that the current form always has, so the tree is not in that form. */
+        private boolean fillsField(JsonNode tree, JsonNode migrated, Object current) throws IOException {
+            JsonNode written = module.tagged.readTree(form().write(current, WriteMode.TAGGED));
+            return migrated.properties().stream()
+                    .anyMatch(field -> !tree.has(field.getKey()) && written.has(field.getKey()));
         }
 
         /** Decodes a migrated tree as strictly as stored bytes. */
-        private Object read(Migration.Step step, JsonNode migrated, DeserializationContext context) throws IOException {
+        private Object read(
+                Migration.Step step, JsonNode migrated, @Nullable JsonNode original, DeserializationContext context)
+                throws IOException {
             MigratedTree enclosing = (MigratedTree) context.getAttribute(MigratedTree.class);
             Object outer = context.getAttribute(ConversionTracker.class);
             ConversionTracker conversions = new ConversionTracker();
@@ -271,9 +314,11 @@ public final class MigrationModule extends Module {
                 byte[] bytes = out.toByteArray();
                 CborMapping.Source source = () -> module.tagged.createParser(bytes);
                 try (JsonParser in = source.open()) {
-                    context.setAttribute(MigratedTree.class, new MigratedTree(step, in, migrated));
+                    MigratedTree tree = new MigratedTree(step, in, migrated, original, enclosing);
+                    context.setAttribute(MigratedTree.class, tree);
                     in.nextToken();
                     Object value = super.deserialize(in, context);
+                    tree.requireUnambiguous();
                     if (!conversions.isEmpty()) {
                         form().requireUnchanged(value, conversions, source);
                     }

@@ -5,6 +5,7 @@ import static io.murmuration.data.release.Verdict.SAFE;
 import static io.murmuration.data.release.Verdict.STEP;
 
 import io.murmuration.actor.format.BackupFormat;
+import io.murmuration.codec.GroupCodec;
 import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.core.model.Codec;
 import io.murmuration.data.BackupOutline;
@@ -67,6 +68,9 @@ public record ReleaseCheck(StateMachine<?> machine, Codec codec, ReleaseReport r
             meanings.compare(backup.head(), name == null);
         }
         new BackupScan(this, relations, meanings).run(file, backup.head());
+        if (codec instanceof GroupCodec own) {
+            own.migrationSamples().doubts().forEach(doubt -> report.addReversible(STEP, doubt));
+        }
     }
 
     private void compareVersion(int active) {
