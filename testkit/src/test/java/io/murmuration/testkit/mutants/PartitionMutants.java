@@ -61,6 +61,10 @@ final class PartitionMutants {
                 Mutant.of("one partition takes all attempts", SOURCE, "its hanging handler delays all tenants")
                         .patch(DELIVERIES, "free > Math.max(1, max / 8)", "free > 0")
                         .caughtByUnitTest(SHARES + "attemptsThatHangLeaveRoomForOtherPartitions"),
+                Mutant.of("sent commands leave in one line", SOURCE, "one tenant's bulk job delays all others")
+                        .patch("core/apply/leader/Receivers.java", "Turns<>(partitionOf)", "Turns<>(any -> \"\")")
+                        .caughtByUnitTest("io.murmuration.core.apply.leader.ReceiversTest"
+                                + "#partitionsTakeTurnsAtAReceiverAndEachKeepsItsOrder"),
                 Mutant.of("effect key not scoped", SOURCE, "an effect waits behind another tenant's")
                         .patch(
                                 "machine/EntityFold.java",

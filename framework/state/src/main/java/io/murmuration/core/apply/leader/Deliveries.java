@@ -224,7 +224,7 @@ final class Deliveries {
         this.window = new DeliveryWindow(state);
         boolean relays = blueprint.machine().commands().stream().anyMatch(Relayed.class::isAssignableFrom);
         this.codec = relays ? blueprint.codec() : null;
-        this.receivers = new Receivers<>(limits, Head::fits);
+        this.receivers = new Receivers<>(limits, Head::fits, head -> head.partition);
         this.limits = limits;
         this.port = port;
     }
@@ -309,7 +309,7 @@ final class Deliveries {
         if (backlog() instanceof RowEffects rows) {
             rows.forgetUse();
         }
-        receivers = new Receivers<>(limits, Head::fits);
+        receivers = new Receivers<>(limits, Head::fits, head -> head.partition);
         failing.clear();
         runningRetries = 0;
     }

@@ -1,7 +1,6 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.model.time.Deadline;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -9,14 +8,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the attempts of {@link io.murmuration.machine.spi.Relayed} effects start. Each receiver has the whole
- * concurrency to itself. One that is unavailable gets one probe at a time, however many effects wait for it. Bounded by
- * the backlog's keys. Not thread-safe.
+ * concurrency to itself, and the sending partitions take turns. One that is unavailable gets one probe at a time,
+ * however many effects wait for it. Bounded by the backlog's keys. Not thread-safe.
  */
 final class Receivers<E> {
     /** A probe is cheap, and its delay is the time that a receiver waits for its effects after it has returned. */
@@ -26,6 +26,7 @@ final class Receivers<E> {
 
     private final DeliveryLimits limits;
     private final Predicate<E> fits;
+    private final Function<E, String> partitionOf;
     private final Map<String, Receiver> byName = new HashMap<>();
     /** Includes every receiver for which an attempt may start. */
     private final Set<Receiver> changed = new LinkedHashSet<>();
@@ -36,7 +37,7 @@ final class Receivers<E> {
 
     private final class Receiver {
         final String name;
-        final ArrayDeque<E> waiting = new ArrayDeque<>(2);
+        final PartitionTurns<E> waiting = new PartitionTurns<>(partitionOf);
         int running;
         /** The number of pauses since it was last available. */
         int pauses;
@@ -54,7 +55,8 @@ final class Receivers<E> {
             long until, String receiver, @Nullable E effect) {}
 
     /** An effect must fit if its receiver has no attempt running, because only the end of one repeats that test. */
-    Receivers(DeliveryLimits limits, Predicate<E> fits) {
+    Receivers(DeliveryLimits limits, Predicate<E> fits, Function<E, String> partitionOf) {
+        this.partitionOf = partitionOf;
         this.fits = fits;
         this.limits = limits;
     }
@@ -73,7 +75,8 @@ final class Receivers<E> {
     void remove(String name, E effect) {
         waits.removeIf(wait -> effect.equals(wait.effect()));
         Receiver receiver = byName.get(name);
-        if (receiver != null && receiver.waiting.remove(effect)) {
+        if (receiver != null) {
+            receiver.waiting.remove(effect);
             changed.add(receiver);
         }
     }
@@ -94,13 +97,11 @@ final class Receivers<E> {
         for (Iterator<Receiver> each = changed.iterator(); each.hasNext(); each.remove()) {
             Receiver receiver = each.next();
             int allowed = receiver.pauses > 0 ? 1 : limits.concurrency();
-            if (!receiver.pausing
-                    && !receiver.waiting.isEmpty()
-                    && receiver.running < allowed
-                    && fits.test(receiver.waiting.element())) {
+            E next = receiver.waiting.next(any -> true);
+            if (!receiver.pausing && next != null && receiver.running < allowed && fits.test(next)) {
                 receiver.running++;
                 running++;
-                return receiver.waiting.remove();
+                return receiver.waiting.take(next);
             }
             if (!receiver.pausing && receiver.waiting.isEmpty() && receiver.running == 0) {
                 byName.remove(receiver.name);
