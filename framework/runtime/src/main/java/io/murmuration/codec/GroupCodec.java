@@ -371,7 +371,7 @@ public class GroupCodec implements Codec {
     public Encoded encodeEntity(Object entity) {
         ValueEncoder.Checked checked = checked(entity, true);
         Difference difference = checked.difference();
-        if (difference != null && difference.severity() != Difference.Severity.CLASS_ONLY) {
+        if (difference != null && difference.severity().compareTo(Difference.Severity.READS_ALIKE) >= 0) {
             throw new CodecException("Encoding would change it: " + difference.toString(entity) + ".", null);
         }
         return checked.encoded();
@@ -822,6 +822,18 @@ public class GroupCodec implements Codec {
         }
         try {
             return form.canonical(value, encoded.bytes());
+        } catch (IOException e) {
+            throw notCanonical(value, e);
+        }
+    }
+
+    @Override
+    public byte[] compared(Object value, Encoded encoded) {
+        CborMapping form = writerOf(encoded);
+        try {
+            return form != null && form.mayHoldViews() && fingerprints.ofAction(value) == null
+                    ? form.unordered(encoded.bytes())
+                    : canonical(value, encoded);
         } catch (IOException e) {
             throw notCanonical(value, e);
         }

@@ -25,7 +25,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.SequencedCollection;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -58,8 +57,8 @@ final class ReplyShape {
     /** Earlier releases can fail to verify a reply with many keys. They hash it as lost, also in their snapshots. */
     private static final String MAP_KEYS = "maps may have any keys\n";
 
-    /** Earlier releases compare an unmodifiable view of one without its order. */
-    private static final String SEQUENCED = "sequenced collections are like lists\n";
+    /** Earlier releases compare a list with its order, and a view without. */
+    private static final String VIEWS = "views are like lists\n";
 
     private final CborSerializer cbor;
     private final ObjectMapper mapper;
@@ -82,6 +81,9 @@ final class ReplyShape {
         this.factory = mapper.getTypeFactory();
         this.types = types;
         described.stream().sorted(Comparator.comparing(JavaType::toCanonical)).forEach(this::reply);
+        if (described.stream().anyMatch(ReachableClasses::includeViews)) {
+            notes.add(VIEWS);
+        }
     }
 
     /** The hash of the description. Never 0, which means no shape. */
@@ -158,9 +160,6 @@ final class ReplyShape {
             }
             if (type.getContentType() != null) {
                 held.add(type.getContentType());
-            }
-            if (raw == SequencedCollection.class) {
-                notes.add(SEQUENCED);
             }
             return "holds others";
         }

@@ -103,7 +103,7 @@ class CodecAcrossJdksTest {
         for (byte[] stored : List.of(written, form.canonicalInAnyMode(value, written))) {
             assertThat(new String(stored, ISO_8859_1))
                     .as("what earlier releases on this JDK expect")
-                    .contains(Runtime.version().feature() < 19 ? older : newer);
+                    .contains(newer);
         }
     }
 

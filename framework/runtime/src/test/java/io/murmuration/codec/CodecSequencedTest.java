@@ -106,9 +106,9 @@ class CodecSequencedTest {
                         json.read(json.write(value, encoded.serializer(), encoded.manifest()))))
                 .allSatisfy(copy -> assertThat(copy).hasToString(value.toString()));
         assertThat(codec.hashState(restored, () -> false)).isEqualTo(codec.hashState(value, () -> false));
-        assertThat(codec.canonical(restored, codec.encode(restored)))
+        assertThat(codec.compared(restored, codec.encode(restored)))
                 .as("what members compare if it is a reply")
-                .isEqualTo(codec.canonical(value, encoded));
+                .isEqualTo(codec.compared(value, encoded));
     }
 
     @Test

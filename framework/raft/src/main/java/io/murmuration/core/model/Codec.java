@@ -349,6 +349,19 @@ public interface Codec {
     }
 
     /**
+     * Like {@link #canonical}, for a reply or an action, which may be a part of the state. It is also equal on a
+     * replica that has restored that part from a snapshot. Only replicas with the same {@link #replyShape} compare it.
+     *
+     * @param value the value that was encoded
+     * @param encoded the result of {@link #encode} for it
+     * @return the bytes to compare, which must not be modified
+     * @throws CodecException if the value cannot be converted to canonical form
+     */
+    default byte[] compared(Object value, Encoded encoded) {
+        return canonical(value, encoded);
+    }
+
+    /**
      * Hashes a state, which may be large. Equal states have equal hashes in every JVM, whether or not they were
      * restored from a snapshot.
      *

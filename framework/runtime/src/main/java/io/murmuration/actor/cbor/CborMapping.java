@@ -21,6 +21,8 @@ import io.murmuration.codec.cbor.Migration;
 import io.murmuration.codec.cbor.MigrationModule;
 import io.murmuration.codec.cbor.PlainRecordReader;
 import io.murmuration.codec.cbor.PlainRecordWriter;
+import io.murmuration.codec.cbor.ReachableClasses;
+import io.murmuration.codec.cbor.UnorderedHash;
 import io.murmuration.codec.cbor.WriteMode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -47,6 +49,7 @@ public final class CborMapping {
     private final @Nullable PlainRecordWriter plainWriter;
 
     private final boolean orderMayVary;
+    private final boolean mayHoldViews;
 
     /** Has {@link MigrationModule}, if any migration is configured. */
     private final ObjectMapper migrating;
@@ -89,6 +92,7 @@ public final class CborMapping {
         plainReader = PlainRecordReader.of(tagged, type);
         plainWriter = PlainRecordWriter.of(tagged, type);
         orderMayVary = IterationOrder.mayVary(plain, type);
+        mayHoldViews = orderMayVary && ReachableClasses.includeViews(type);
     }
 
     private CborMapping(CborMapping current, Map<String, Migration.Step> steps) {
@@ -103,6 +107,7 @@ public final class CborMapping {
         plainReader = null;
         plainWriter = current.plainWriter;
         orderMayVary = current.orderMayVary;
+        mayHoldViews = current.mayHoldViews;
     }
 
     /** A mapping that runs these migrations when it reads. */
@@ -118,7 +123,19 @@ public final class CborMapping {
         return manifest;
     }
 
-    /** The bytes by which replicas compare a value, given those that {@link #write} returned. */
+    /** Whether a replica may hold a collection in this value as a view, and another one as its restored list. */
+    public boolean mayHoldViews() {
+        return mayHoldViews;
+    }
+
+    /** A hash of the bytes that {@link #write} returned, in which no order counts. */
+    public byte[] unordered(byte[] written) throws IOException {
+        try (JsonParser in = reader.createParser(written)) {
+            return UnorderedHash.of(in);
+        }
+    }
+
+    /** Bytes that are equal for equal values, given those that {@link #write} returned. */
     public byte[] canonical(Object value, byte[] written) throws IOException {
         boolean asWritten = plainWriter != null || !(orderMayVary || CborTags.mayOccurIn(written));
         return asWritten ? written : writeExactly(value, WriteMode.CANONICAL);
@@ -126,7 +143,7 @@ public final class CborMapping {
 
     /** Like {@link #canonical}, for a fingerprint. It is independent of the mode in which the value was written. */
     public byte[] canonicalInAnyMode(Object value, byte[] written) throws IOException {
-        return plainWriter != null ? written : writeExactly(value, WriteMode.FINGERPRINT);
+        return plainWriter != null ? written : writeExactly(value, WriteMode.CANONICAL);
     }
 
     /** Writes in {@link WriteMode#BASE} or {@link WriteMode#TAGGED}, the latter with escapes if it needs them. */

@@ -262,11 +262,17 @@ public final class RoundTrip {
          * A hash that is equal for values without a difference, even if their own {@code hashCode} is identity-based.
          */
         public int hash(@Nullable Object value, int depth) {
-            if (value == null || depth == 0 || isEmptyOptional(value) || value instanceof URL) {
+            if (value == null || depth == 0 || isEmptyOptional(value)) {
                 return 0;
             }
             if (value instanceof Optional<?> optional) {
                 return hash(optional.orElse(null), depth);
+            }
+            if (value instanceof AtomicReference<?> holder) {
+                return hash(holder.get(), depth - 1);
+            }
+            if (value instanceof Map.Entry<?, ?> entry && InstanceFields.isJdk(value.getClass())) {
+                return 31 * hash(entry.getKey(), depth - 1) + mix(hash(entry.getValue(), depth - 1));
             }
             if (value instanceof Map<?, ?> map) {
                 return map.entrySet().stream()
@@ -291,11 +297,24 @@ public final class RoundTrip {
                     ? null
                     : shape(type).parts();
             if (parts == null) {
-                return declares(type, "equals") && !(value instanceof Map.Entry) ? value.hashCode() : 0;
+                return hashWhole(value, depth);
             }
             return parts.stream()
                     .mapToInt(part -> hash(read(part, value), depth - 1))
                     .reduce(0, (sum, next) -> 31 * sum + next);
+        }
+
+        /** Elements with equal hashes are compared in pairs, so a constant hash would take quadratic time. */
+        private int hashWhole(Object value, int depth) {
+            Class<?> type = value.getClass();
+            if (value instanceof Map.Entry<?, ?> entry) {
+                return hash(entry.getKey(), depth - 1);
+            } else if (declares(type, "equals") && !(value instanceof URL)) {
+                return value.hashCode();
+            } else if (InstanceFields.isJdk(type) && declares(type, "toString")) {
+                return value.toString().hashCode();
+            }
+            return 0;
         }
     }
 

@@ -73,6 +73,7 @@ public final class ContainerComparison {
         if (Difference.isFinal(ofKind)) {
             return ofKind;
         }
+        ofKind = Difference.worse(ofKind, ofWrapped(before, after));
         return Difference.worse(ofKind, ofElements(ours.iterator(), theirs.iterator(), map, order.defined()));
     }
 
@@ -114,6 +115,26 @@ public final class ContainerComparison {
             severity = Severity.READS_ALIKE;
         }
         return severity == null ? null : Difference.ofClasses(severity, before, after);
+    }
+
+    /** Finds a cache such as {@code newSetFromMap(new LinkedHashMap<>() {...})}, whose copy would evict nothing. */
+    private static @Nullable Difference ofWrapped(Object before, Object after) {
+        Object wrapped = Wrappers.wrappedBy(before);
+        if (wrapped == null) {
+            return null;
+        }
+        Object copy = Objects.requireNonNullElse(Wrappers.wrappedBy(after), after);
+        boolean lost = (wrapped.getClass() != copy.getClass() && hasOwnBehavior(wrapped))
+                || (ContainerKind.ACCESS_ORDERED_MAP.equals(ContainerKind.exactly(wrapped))
+                        && !ContainerKind.ACCESS_ORDERED_MAP.equals(ContainerKind.exactly(copy)));
+        return lost
+                ? new Difference(
+                        Severity.WRAPPED_BEHAVIOR,
+                        "",
+                        "",
+                        "wraps a " + wrapped.getClass().getTypeName() + " and came back without its behavior (store a"
+                                + " plain collection, and let the fold remove its entries)")
+                : null;
     }
 
     /** These promise nothing beyond their interface and their order, which are checked separately. */

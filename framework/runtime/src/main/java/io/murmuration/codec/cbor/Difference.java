@@ -19,6 +19,8 @@ public record Difference(Severity severity, String path, String fields, String w
     public enum Severity {
         /** A collection has a different class, but the same contents in the same, defined order. */
         CLASS_ONLY,
+        /** A wrapper hides a collection that behaves differently once it is modified, as only a plain state may be. */
+        WRAPPED_BEHAVIOR,
         /** It reads the same, but may behave differently once it is modified. Acceptable in a command or a reply. */
         READS_ALIKE,
         /** A different value, type, order or comparator. */

@@ -1,6 +1,5 @@
 package io.murmuration.codec.cbor;
 
-import com.fasterxml.jackson.core.io.NumberOutput;
 import java.math.BigDecimal;
 import java.util.regex.Pattern;
 
@@ -15,13 +14,6 @@ final class FloatText {
     private static final Pattern DOUBLE = Pattern.compile("-?[1-9]\\.\\d{1,17}E-?[1-9]\\d{0,2}");
 
     private FloatText() {}
-
-    /** The text of a Float or Double from JDK 19 on, whichever JDK this is. */
-    static String shortest(Number number) {
-        return number instanceof Float
-                ? NumberOutput.toString(number.floatValue(), true)
-                : NumberOutput.toString(number.doubleValue(), true);
-    }
 
     /**
      * Whether another JDK may have printed a value as this text. Older ones can print needless digits and round the

@@ -11,10 +11,12 @@ import java.lang.reflect.Modifier;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Calendar;
+import java.util.Collection;
 import java.util.Date;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.SequencedCollection;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -23,6 +25,8 @@ import java.util.stream.Stream;
  * so it also looks behind custom serializers, and may find more than is written. Not thread-safe.
  */
 public final class ReachableClasses {
+    private static final Set<Class<?>> VIEWS = Set.of(Iterable.class, Collection.class, SequencedCollection.class);
+
     private final Set<Class<?>> found = new LinkedHashSet<>();
     private final Set<JavaType> visited = new HashSet<>();
 
@@ -45,6 +49,11 @@ public final class ReachableClasses {
     public static boolean includeMaps(JavaType type) {
         return walk(type).visited.stream()
                 .anyMatch(each -> each.isMapLikeType() || each.isTypeOrSubTypeOf(JsonNode.class));
+    }
+
+    /** Whether a value of the type may contain a view such as {@code map.values()}, which is decoded as a list. */
+    public static boolean includeViews(JavaType type) {
+        return walk(type).visited.stream().map(JavaType::getRawClass).anyMatch(VIEWS::contains);
     }
 
     /** Whether a value of the type may contain one whose class or precision only the tagged encoding preserves. */

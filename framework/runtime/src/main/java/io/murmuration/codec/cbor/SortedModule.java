@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.Version;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.BeanProperty;
-import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.Module;
@@ -33,13 +32,6 @@ import org.jspecify.annotations.Nullable;
  * only compared, never decoded. Elements need not be comparable.
  */
 public final class SortedModule extends Module {
-    /**
-     * A snapshot restores this view as a list, so both must compare alike, except in fingerprints, which are stored.
-     * Not every {@code SequencedCollection} counts, because the values of a hash map become one when it is restored.
-     */
-    private static final Class<?> SEQUENCED_VIEW =
-            Collections.unmodifiableSequencedCollection(List.of()).getClass();
-
     @Override
     public String getModuleName() {
         return "murmuration-sorted";
@@ -72,22 +64,6 @@ public final class SortedModule extends Module {
                 JsonSerializer<?> serializer) {
             return List.class.isAssignableFrom(type.getRawClass()) ? serializer : new Sorted(serializer);
         }
-
-        @Override
-        public JsonSerializer<?> modifyKeySerializer(
-                SerializationConfig config, JavaType type, BeanDescription description, JsonSerializer<?> serializer) {
-            boolean floating = type.hasRawClass(Double.class) || type.hasRawClass(Float.class);
-            return floating && TaggedValues.isJacksons(serializer) ? new FloatKey() : serializer;
-        }
-    }
-
-    /** Lets members on different JDKs compare their results. */
-    private static final class FloatKey extends JsonSerializer<Number> {
-        @Override
-        public void serialize(Number key, JsonGenerator out, SerializerProvider provider) throws IOException {
-            out.writeFieldName(
-                    WriteMode.of(provider) == WriteMode.CANONICAL ? FloatText.shortest(key) : key.toString());
-        }
     }
 
     /** Lets another serializer write one element at a time. */
@@ -119,7 +95,7 @@ public final class SortedModule extends Module {
                 for (Map.Entry<?, ?> entry : map.entrySet()) {
                     elements.add(alone(Collections.singletonMap(entry.getKey(), entry.getValue()), out, provider));
                 }
-            } else if (value instanceof Collection<?> set && !hasOrder(set, WriteMode.of(provider))) {
+            } else if (value instanceof Collection<?> set && !hasOrder(set)) {
                 for (Object element : set) {
                     elements.add(alone(only(element, set), out, provider));
                 }
@@ -157,10 +133,8 @@ public final class SortedModule extends Module {
             return one;
         }
 
-        private static boolean hasOrder(Collection<?> values, WriteMode mode) {
-            return values instanceof List
-                    || (values instanceof Queue && !(values instanceof PriorityQueue))
-                    || (mode == WriteMode.CANONICAL && values.getClass() == SEQUENCED_VIEW);
+        private static boolean hasOrder(Collection<?> values) {
+            return values instanceof List || (values instanceof Queue && !(values instanceof PriorityQueue));
         }
 
         private byte[] alone(Object element, JsonGenerator like, SerializerProvider provider) throws IOException {

@@ -11,9 +11,7 @@ public enum WriteMode {
     /** As {@link #TAGGED}, and also writes unpaired surrogates and null keys, at the cost of looking for them. */
     ESCAPED,
     /** As {@link #ESCAPED}, but without the classes of collections, which may differ between replicas. */
-    CANONICAL,
-    /** As {@link #CANONICAL}, but with this JDK's {@link FloatText}, which stored fingerprints include. */
-    FINGERPRINT;
+    CANONICAL;
 
     static WriteMode of(SerializerProvider provider) {
         return provider.getAttribute(WriteMode.class) instanceof WriteMode mode ? mode : BASE;
@@ -24,6 +22,6 @@ public enum WriteMode {
     }
 
     public boolean isCanonical() {
-        return this == CANONICAL || this == FINGERPRINT;
+        return this == CANONICAL;
     }
 }

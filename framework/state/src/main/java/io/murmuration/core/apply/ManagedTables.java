@@ -194,7 +194,7 @@ public final class ManagedTables {
                 all.add(new Prepared(
                         action,
                         encoded,
-                        chain == null ? 0 : chain.digest(encoded.manifest(), codec.canonical(value, encoded)),
+                        chain == null ? 0 : chain.digest(encoded.manifest(), codec.compared(value, encoded)),
                         action instanceof Action.Emit && emitted < emitters.size() ? emitters.get(emitted++) : null));
             }
         }

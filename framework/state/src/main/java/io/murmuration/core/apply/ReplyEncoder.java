@@ -97,7 +97,7 @@ final class ReplyEncoder {
         return chain == null || reply instanceof Reply.Unencodable
                 ? withoutDigest(reply)
                 : new CommandResult(
-                        reply, Kind.REPLIED, chain.digest(encoded.manifest(), codec.canonical(value, encoded)), null);
+                        reply, Kind.REPLIED, chain.digest(encoded.manifest(), codec.compared(value, encoded)), null);
     }
 
     /** Hashes only the kind of outcome, because an application may reword its rejections between versions. */

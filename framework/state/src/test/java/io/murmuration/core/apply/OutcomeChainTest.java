@@ -57,6 +57,38 @@ class OutcomeChainTest {
     }
 
     @Test
+    void aReplyCountsInTheFormThatARestoredReplicaHasToo() {
+        Codec restored = new Codec() {
+            @Override
+            public Encoded encode(Object value) {
+                return Till.CODEC.encode(value);
+            }
+
+            @Override
+            public Object decode(Encoded encoded) {
+                return Till.CODEC.decode(encoded);
+            }
+
+            @Override
+            public byte[] canonical(Object value, Encoded encoded) {
+                return new byte[] {1};
+            }
+
+            @Override
+            public byte[] compared(Object value, Encoded encoded) {
+                return Till.CODEC.compared(value, encoded);
+            }
+        };
+        List<Entry> log =
+                List.of(entry(1, open(Till.GATEWAY_ID, "n1")), entry(2, proposed(1, 1, 1, new Till.Pay("a"))));
+        Machine<List<String>> machine = new Machine<>("till", Till.machine(), restored);
+
+        machine.committed(log, true);
+
+        assertThat(machine.chain()).isEqualTo(chainOf(log));
+    }
+
+    @Test
     void anyDifferenceInAnOutcomeChangesTheHash() {
         List<Entry> log = List.of(
                 entry(1, open(Till.GATEWAY_ID, "n1")),
