@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.codec.cbor.UnpairedSurrogates;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -28,6 +29,7 @@ final class CodecSurrogatesTest {
             byte[] json = mapper.writeValueAsBytes(tree);
 
             assertThat(mapper.readTree(json)).isEqualTo(tree);
+            assertThat(mapper.readTree(new ByteArrayInputStream(json))).isEqualTo(tree);
             assertThat(mapper.readTree(new String(json, UTF_8))).isEqualTo(tree);
         }
     }

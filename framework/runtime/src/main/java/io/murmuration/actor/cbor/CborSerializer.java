@@ -131,7 +131,7 @@ public class CborSerializer extends SerializerWithStringManifest {
                 .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
                 .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
                 .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-                .registerModule(JsonScalars.module(plain.getSerializationConfig()));
+                .registerModule(JsonScalars.module(plain));
         return (migrates ? json.registerModule(new MigrationModule(mapper, this::form)) : json)
                 .registerModule(new TaggedEncodingModule(plain));
     }

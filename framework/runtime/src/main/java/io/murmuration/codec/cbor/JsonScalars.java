@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
@@ -55,6 +56,7 @@ public final class JsonScalars extends BeanDeserializerModifier {
     private static final Set<Class<?>> NARROW_KEYS = Set.of(Byte.class, Float.class, Double.class);
     private static final int QUOTED_MAX = 60;
 
+    private final ObjectMapper plain;
     private final boolean datesAreNumbers;
     private final boolean dateKeysAreNumbers;
 
@@ -88,7 +90,9 @@ public final class JsonScalars extends BeanDeserializerModifier {
         add(Duration.class, "PT30S", Duration::parse);
     }
 
-    private JsonScalars(SerializationConfig writing) {
+    private JsonScalars(ObjectMapper plain) {
+        SerializationConfig writing = plain.getSerializationConfig();
+        this.plain = plain;
         this.datesAreNumbers = writing.isEnabled(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
         this.dateKeysAreNumbers = writing.isEnabled(SerializationFeature.WRITE_DATE_KEYS_AS_TIMESTAMPS);
     }
@@ -120,9 +124,13 @@ public final class JsonScalars extends BeanDeserializerModifier {
         return text.charAt(0);
     }
 
-    /** Must be registered before {@link TaggedEncodingModule}. {@code writing} tells how the values are written. */
-    public static SimpleModule module(SerializationConfig writing) {
-        return new SimpleModule("murmuration-json").setDeserializerModifier(new JsonScalars(writing));
+    /** Must be registered before {@link TaggedEncodingModule}. {@code plain} writes the values. */
+    public static SimpleModule module(ObjectMapper plain) {
+        return new SimpleModule("murmuration-json").setDeserializerModifier(new JsonScalars(plain));
+    }
+
+    private static boolean isTime(Class<?> type) {
+        return type.getPackageName().equals(Instant.class.getPackageName());
     }
 
     private static Class<?> boxed(Class<?> type) {
@@ -133,7 +141,8 @@ public final class JsonScalars extends BeanDeserializerModifier {
         JsonDeserializer<?> standard = found instanceof ScalarReader ? found.getDelegatee() : found;
         JsonDeserializer<?> innermost = standard instanceof DelegatingDeserializer ? standard.getDelegatee() : standard;
         if (found instanceof ScalarReader && PARSERS.containsKey(boxed(type))) {
-            return new TextReader(standard, boxed(type));
+            TextReader text = new TextReader(standard, boxed(type));
+            return isTime(type) ? new OwnTimeFormat(text, plain) : text;
         } else if (found instanceof ScalarReader && type.isArray() && type != char[].class) {
             return new ArrayReader(standard, type.getComponentType());
         }
@@ -205,8 +214,8 @@ public final class JsonScalars extends BeanDeserializerModifier {
         Parser parser = Objects.requireNonNull(PARSERS.get(type));
         try {
             boolean isText = type == String.class || type == Character.class;
-            boolean isTime = type.getPackageName().equals(Instant.class.getPackageName());
-            return parser.function().apply(isText ? text : isTime ? CellText.withIsoDate(text.strip()) : text.strip());
+            return parser.function()
+                    .apply(isText ? text : isTime(type) ? CellText.withIsoDate(text.strip()) : text.strip());
         } catch (BadValue invalid) {
             throw refusal(in, text, invalid.getMessage());
         } catch (IllegalArgumentException | DateTimeException invalid) {

@@ -15,6 +15,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
 import java.util.Date;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -145,7 +146,7 @@ final class ScalarReader extends DelegatingDeserializer {
         if (stored != null && FloatText.isOfAnotherJdk(stored, value)) {
             ConversionTracker.equate(context, stored, value.toString());
         }
-        return value;
+        return stored != null && value instanceof ZonedDateTime time ? StoredOffsets.restore(stored, time) : value;
     }
 
     private JsonParser checkingElements(JsonParser in, DeserializationContext context) {

@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.DeserializerFactory;
 import com.fasterxml.jackson.databind.deser.Deserializers;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.deser.std.EnumDeserializer;
 import com.fasterxml.jackson.databind.deser.std.PrimitiveArrayDeserializers;
 import com.fasterxml.jackson.databind.deser.std.StdKeyDeserializer;
@@ -29,6 +30,8 @@ import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.type.MapType;
 import com.fasterxml.jackson.databind.type.ReferenceType;
 import java.lang.reflect.Modifier;
+import java.time.ZonedDateTime;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -171,6 +174,10 @@ public final class TaggedEncodingModule extends Module {
         @Override
         public KeyDeserializer modifyKeyDeserializer(
                 DeserializationConfig config, JavaType type, KeyDeserializer standard) {
+            if (type.hasRawClass(ZonedDateTime.class)
+                    && standard.getClass().getName().startsWith("com.fasterxml.jackson.")) {
+                return StoredOffsets.keys(standard);
+            }
             boolean numeric = type.isTypeOrSubTypeOf(Number.class) && standard instanceof StdKeyDeserializer;
             return numeric ? new NumericKeyReader(standard) : standard;
         }
@@ -181,6 +188,9 @@ public final class TaggedEncodingModule extends Module {
                 ReferenceType type,
                 BeanDescription description,
                 JsonDeserializer<?> standard) {
+            if (type.hasRawClass(Optional.class)) {
+                return new OptionalReader(standard);
+            }
             return ScalarReader.covers(type.getRawClass(), standard)
                     ? ScalarReader.of(type.getRawClass(), standard)
                     : standard;
@@ -204,6 +214,25 @@ public final class TaggedEncodingModule extends Module {
             return standard instanceof PrimitiveArrayDeserializers
                     ? ScalarReader.of(type.getRawClass(), standard)
                     : standard;
+        }
+    }
+
+    /** Jackson reads a missing Optional as null, which for content such as a {@code JsonNode} is a present value. */
+    private static final class OptionalReader extends DelegatingDeserializer {
+        private static final long serialVersionUID = 1L;
+
+        OptionalReader(JsonDeserializer<?> standard) {
+            super(standard);
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> standard) {
+            return new OptionalReader(standard);
+        }
+
+        @Override
+        public @Nullable Object getAbsentValue(DeserializationContext context) throws JsonMappingException {
+            return _delegatee.getAbsentValue(context) == null ? null : Optional.empty();
         }
     }
 

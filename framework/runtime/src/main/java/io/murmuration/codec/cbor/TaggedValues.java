@@ -31,7 +31,8 @@ final class TaggedValues {
 
     /** Wraps Jackson's serializer of one of these types. A user's own serializer is left alone. */
     static JsonSerializer<?> writer(Class<?> type, JsonSerializer<?> standard) {
-        return isCovered(type) && isJacksons(standard) ? new Writer(standard) : standard;
+        JsonSerializer<?> portable = PortableWriters.of(standard);
+        return isCovered(type) && isJacksons(standard) ? new Writer(portable) : portable;
     }
 
     static JsonDeserializer<?> reader(Class<?> type, JsonDeserializer<?> standard) {

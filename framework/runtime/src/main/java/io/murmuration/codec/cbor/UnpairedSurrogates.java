@@ -5,7 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.io.IOContext;
+import com.fasterxml.jackson.core.json.ByteSourceJsonBootstrapper;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.Reader;
 import java.io.Serial;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
@@ -52,7 +57,33 @@ public final class UnpairedSurrogates {
                 : json;
     }
 
-    /** Its parsers of strings and byte arrays accept them. Those of streams do not. */
+    /** Replaces them line by line, because no escape spans two. */
+    private static final class Unescaping extends Reader {
+        private final BufferedReader lines;
+        private Reader line = Reader.nullReader();
+
+        Unescaping(Reader json) {
+            lines = new BufferedReader(json);
+        }
+
+        @Override
+        public int read(char[] into, int offset, int length) throws IOException {
+            int count = line.read(into, offset, length);
+            String next = count < 0 ? lines.readLine() : null;
+            if (next == null) {
+                return count;
+            }
+            line = Reader.of(unescaped(next) + "\n");
+            return line.read(into, offset, length);
+        }
+
+        @Override
+        public void close() throws IOException {
+            lines.close();
+        }
+    }
+
+    /** Its parsers of strings, byte arrays, streams and files accept them. */
     static final class Factory extends JsonFactory {
         @Serial
         private static final long serialVersionUID = 1;
@@ -73,6 +104,13 @@ public final class UnpairedSurrogates {
         @Override
         public String getFormatName() {
             return FORMAT_NAME_JSON;
+        }
+
+        @Override
+        protected JsonParser _createParser(InputStream json, IOContext context) throws IOException {
+            ByteSourceJsonBootstrapper source = new ByteSourceJsonBootstrapper(context, json);
+            source.detectEncoding();
+            return _createParser(new Unescaping(source.constructReader()), context);
         }
 
         @Override
