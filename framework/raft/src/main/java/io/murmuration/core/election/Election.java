@@ -3,22 +3,17 @@ package io.murmuration.core.election;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.CatchUps;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.core.model.time.Fitness;
-import io.murmuration.core.model.time.PeerClocks;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs leader election for one replica: owns the term and vote, and tracks the leader (§5.2, §5.4.1, thesis 6.2, 6.4
@@ -46,8 +41,6 @@ public final class Election {
     private final ElectionState state;
     private final RoleTransitions roles;
     private boolean draining;
-    private PeerClocks clocks = new PeerClocks();
-    private @Nullable LongSupplier wallClock;
 
     /**
      * Creates an Election from the term and vote in the journal.
@@ -77,15 +70,6 @@ public final class Election {
         state.fitness = shared;
     }
 
-    /**
-     * Exchanges wall clocks with the other members, on which no decision of an election depends. Called before the
-     * first message.
-     */
-    public void shareClocks(PeerClocks shared, LongSupplier ownMillis) {
-        clocks = shared;
-        wallClock = ownMillis;
-    }
-
     /** {@return whether a fit voter could do better in a long fold, or one has taken over during the current stall} */
     public boolean isReplaceable(long now) {
         return roles.isReplaceable(now);
@@ -99,7 +83,7 @@ public final class Election {
      */
     public List<Effect> start(long now) {
         roles.start(now);
-        return take();
+        return state.take();
     }
 
     /**
@@ -111,11 +95,8 @@ public final class Election {
      * @return the effects
      */
     public List<Effect> received(Peer from, ElectionRpc message, long now) {
-        if (message.clockMillis() != 0) {
-            clocks.heard(from.node(), message.clockMillis(), now);
-        }
         roles.received(from, message, now);
-        return take();
+        return state.take();
     }
 
     /**
@@ -133,7 +114,7 @@ public final class Election {
             state.emitAll(state.fences.ask(state.term(), now));
         }
         roles.leaveIfVoted();
-        return take();
+        return state.take();
     }
 
     /**
@@ -149,7 +130,7 @@ public final class Election {
      */
     public List<Effect> fenced(long term, long attempt, EntryId last, Members members, boolean mayStand, long now) {
         roles.fenced(term, attempt, last, members, mayStand, now);
-        return take();
+        return state.take();
     }
 
     /**
@@ -161,7 +142,7 @@ public final class Election {
      */
     public List<Effect> termSeen(long term, long now) {
         roles.adoptIfHigher(term, now, "this node's Log");
-        return take();
+        return state.take();
     }
 
     /**
@@ -174,7 +155,7 @@ public final class Election {
      */
     public List<Effect> leaderHeard(long term, String leader, long now) {
         roles.leaderHeard(term, leader, now);
-        return take();
+        return state.take();
     }
 
     /**
@@ -187,7 +168,7 @@ public final class Election {
      */
     public List<Effect> membersChanged(Members members, boolean mayStand, long now) {
         roles.changeMembers(members, mayStand, now);
-        return take();
+        return state.take();
     }
 
     /**
@@ -199,7 +180,7 @@ public final class Election {
      */
     public List<Effect> steppedDown(long term, long now) {
         roles.steppedDown(term, now);
-        return take();
+        return state.take();
     }
 
     /**
@@ -216,7 +197,7 @@ public final class Election {
      */
     public List<Effect> confirmRead(String gateway, UUID gatewayId, long id, long index, long term, long now) {
         roles.confirmRead(gateway, gatewayId, id, index, term, now);
-        return take();
+        return state.take();
     }
 
     /**
@@ -232,7 +213,7 @@ public final class Election {
     public List<Effect> logPulse(EntryId last, long commit, boolean writing, long written, long now) {
         state.stalls.logAnswered(last, commit, writing, written, now);
         roles.healthReported(now);
-        return take();
+        return state.take();
     }
 
     /** Log has handled messages since the last call. */
@@ -292,7 +273,7 @@ public final class Election {
     public List<Effect> machinePulse(long applied, long now) {
         state.stalls.machineAnswered(applied, now);
         roles.healthReported(now);
-        return take();
+        return state.take();
     }
 
     /**
@@ -305,7 +286,7 @@ public final class Election {
      */
     public List<Effect> handOver(long term, HandOverStep step, long now) {
         roles.transferStep(term, step, now);
-        return take();
+        return state.take();
     }
 
     /**
@@ -348,7 +329,7 @@ public final class Election {
      */
     public List<Effect> retire(long now) {
         roles.retire(now);
-        return take();
+        return state.take();
     }
 
     /**
@@ -361,7 +342,7 @@ public final class Election {
      */
     public List<Effect> silent(String node, long since, long now) {
         roles.silent(node, since, now);
-        return take();
+        return state.take();
     }
 
     /**
@@ -375,7 +356,7 @@ public final class Election {
      */
     public List<Effect> gone(String node, long now) {
         roles.gone(node, now);
-        return take();
+        return state.take();
     }
 
     /**
@@ -387,7 +368,7 @@ public final class Election {
      */
     public List<Effect> wake(long now) {
         tick(false, now);
-        return take();
+        return state.take();
     }
 
     /**
@@ -399,7 +380,7 @@ public final class Election {
     public List<Effect> drained(long now) {
         draining = false;
         tick(true, now);
-        return take();
+        return state.take();
     }
 
     /**
@@ -439,20 +420,6 @@ public final class Election {
     /** {@return whether the group is quiescent on this node} */
     public boolean isQuiescent() {
         return roles.isQuiescent();
-    }
-
-    /** Votes carry the clock too, so that a new leader knows the clocks of a majority before its first entry. */
-    private List<Effect> take() {
-        List<Effect> effects = state.take();
-        if (effects.isEmpty() || wallClock == null || state.members.featureLevel() < FeatureLevel.BOUNDED_REPLIES) {
-            return effects;
-        }
-        long millis = Math.max(1, wallClock.getAsLong());
-        List<Effect> stamped = new ArrayList<>(effects);
-        stamped.replaceAll(effect -> effect instanceof Effect.Send(String node, ElectionRpc message)
-                ? new Effect.Send(node, message.withClock(millis))
-                : effect);
-        return List.copyOf(stamped);
     }
 
     private void tick(boolean drained, long now) {

@@ -221,6 +221,9 @@ public final class ElectionDriver implements Effect.Port {
             heardAt.clear();
         }
         heardAt.put(wire.from().node(), now);
+        if (rpc.clockMillis() != 0) {
+            host.clocks().heard(wire.from().node(), rpc.clockMillis(), now);
+        }
         return core.received(wire.from(), rpc, now);
     }
 
@@ -240,7 +243,11 @@ public final class ElectionDriver implements Effect.Port {
     @Override
     public void send(String node, ElectionRpc message) {
         boolean beat = message instanceof ElectionRpc.Heartbeat || message instanceof ElectionRpc.HeartbeatReply;
-        host.send(batching && beat ? Endpoint.ELECTION_BATCHED : Endpoint.ELECTION, node, replica.wire(message));
+        // Votes carry the clock too, so that a new leader knows the clocks of a majority before its first entry.
+        ElectionRpc sent = core.members().featureLevel() >= FeatureLevel.BOUNDED_REPLIES
+                ? message.withClock(Math.max(1, host.millis()))
+                : message;
+        host.send(batching && beat ? Endpoint.ELECTION_BATCHED : Endpoint.ELECTION, node, replica.wire(sent));
     }
 
     @Override

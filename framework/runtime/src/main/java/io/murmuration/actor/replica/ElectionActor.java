@@ -90,7 +90,6 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
                 actor::getLog,
                 clock,
                 delay -> timers.startSingleTimer(new ElectionMessage.Wake(), delay));
-        core.shareClocks(host.clocks(), host::millis);
         LostTime lost = monitor == null ? new LostTime() : monitor.lostTime();
         ElectionDriver driver = new ElectionDriver(context.replica(), core, group.electionTimeout(), host, this, lost);
         driver.watch(refs.logProgress(), refs.folds());

@@ -113,7 +113,6 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 replica.self(), environment.election(node, group.electionTimeout()), journal.ballot(), random);
         election.shareCatchUps(node.host().linkWindows().catchUps());
         election.shareFitness(node.host().linkWindows().fitness());
-        election.shareClocks(node.host().linkWindows().clocks(), node::wallMillis);
         this.electionDriver = new ElectionDriver(
                 replica,
                 election,
