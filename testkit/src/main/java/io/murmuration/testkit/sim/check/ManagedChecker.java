@@ -236,9 +236,10 @@ public final class ManagedChecker {
         return timer == null ? Long.MAX_VALUE : timer.dueMillis();
     }
 
-    /** The same for the timers with a wall-clock time, in milliseconds since 1970. */
-    public long nextDueOnClock(SimNode node) {
-        ManagedModel.Timer timer = Objects.requireNonNull(logOf(node)).model.nextTimer(ManagedModel.CLOCK);
+    /** The same for the timers with a wall-clock time that are not implausibly late, in milliseconds since 1970. */
+    public long nextDueOnClock(SimNode node, long clockMillis) {
+        ManagedModel.Timer timer =
+                Objects.requireNonNull(logOf(node)).model.nextOnClock(clockMillis - LogTime.LATE_MILLIS_MAX);
         return timer == null ? Long.MAX_VALUE : timer.dueMillis();
     }
 

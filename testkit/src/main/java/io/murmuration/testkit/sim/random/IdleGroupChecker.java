@@ -65,7 +65,7 @@ final class IdleGroupChecker {
         await(
                 () -> firesOnClockUntil(clockTarget),
                 Invariant.TIMER_FIRES,
-                () -> "a timer that was due at " + checker.nextDueOnClock(any()) + " ms since 1970 has not fired");
+                () -> "a timer that was due by " + clockTarget + " ms since 1970 has not fired");
         // Timers repeat, so some may be parked at any one moment.
         await(
                 () -> checker.parkedForNothing(any(), backlogMax) == 0,
@@ -77,8 +77,7 @@ final class IdleGroupChecker {
     /** Whether the timers with a wall-clock time have fired up to this one, or must wait for an operator. */
     private boolean firesOnClockUntil(long millis) {
         SimNode leader = leader();
-        long due = checker.nextDueOnClock(any());
-        return leader != null && (due > millis || leader.millis() - due > LogTime.LATE_MILLIS_MAX);
+        return leader != null && checker.nextDueOnClock(any(), leader.millis()) > millis;
     }
 
     /** A backlog may be long, so the deadline is for the next completion. */
@@ -109,7 +108,9 @@ final class IdleGroupChecker {
             boolean timers = checker.nextDue(any()) != Long.MAX_VALUE;
             SimNode leader = leader();
             if (timers
-                    || (leader != null && checker.nextDueOnClock(any()) <= leader.millis() + LogTime.STEP_MILLIS_MAX)
+                    || (leader != null
+                            && checker.nextDueOnClock(any(), leader.millis())
+                                    <= leader.millis() + LogTime.STEP_MILLIS_MAX)
                     || members.stream().anyMatch(IdleGroupChecker::awaitsExpiry)
                     || checker.undelivered(any(), Long.MAX_VALUE, effect -> false) > 0) {
                 idleSince = engine.now();

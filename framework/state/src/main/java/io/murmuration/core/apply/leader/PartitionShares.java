@@ -217,8 +217,8 @@ final class PartitionShares {
         return Math.max((double) use.count() / limit.effects(), (double) use.bytes() / limit.bytes());
     }
 
-    /** Whether there is room to set an entry's command aside. */
-    boolean maySetAside(PreparedEntry next, GrowthCheck growth) {
+    /** Whether there is room to set an entry's command aside. Counts the command if it takes the reserve. */
+    boolean setsAside(PreparedEntry next, GrowthCheck growth) {
         if (growth.maySetAside(state)) {
             state.managed().setAsideInReserve.clear();
             return true;
@@ -229,17 +229,11 @@ final class PartitionShares {
         }
         PartitionUse used = state.managed().setAsideInReserve;
         long taken = used.totalUpTo(Integer.MAX_VALUE, Long.MAX_VALUE).bytes();
-        return (double) used.of(partition).bytes() * PARTS < growth.setAsideReserve(state, taken);
-    }
-
-    /** Like {@link #maySetAside}, and counts the command if it takes the reserve. */
-    boolean setsAside(PreparedEntry next, GrowthCheck growth) {
-        boolean may = maySetAside(next, growth);
-        String partition = may && !growth.maySetAside(state) ? of(next) : null;
-        if (partition != null) {
-            state.managed().setAsideInReserve.add(partition, 1, HeapData.ofItem(partition, commandOf(next)));
+        boolean fits = (double) used.of(partition).bytes() * PARTS < growth.setAsideReserve(state, taken);
+        if (fits) {
+            used.add(partition, 1, HeapData.ofItem(partition, commandOf(next)));
         }
-        return may;
+        return fits;
     }
 
     private @Nullable String of(PreparedEntry next) {
