@@ -78,6 +78,14 @@ public sealed interface MachineRpc extends Rpc {
     record KeySpace(long bytes) implements MachineRpc {}
 
     /**
+     * Says what the sender's release of a plain state retains. Needs {@link FeatureLevel#BOUNDED_REPLIES}.
+     *
+     * @param events zero if it has no feed
+     * @param asks whether the other members should send theirs
+     */
+    record Retains(ManagedState.Retention keys, ManagedState.Retention events, boolean asks) implements MachineRpc {}
+
+    /**
      * From the leader's Log: asks a learner for a {@link LogRpc.ReleaseChecked}. Needs
      * {@link FeatureLevel#LOGGED_RESULTS}.
      *

@@ -146,6 +146,10 @@ final class LeaderTasksDriver implements LeaderPort {
         tasks.stillFolding(member, report, host.nanos());
     }
 
+    void retains(Peer member, MachineRpc.Retains report) {
+        tasks.retains(member, report);
+    }
+
     void keySpace(Peer member, long bytes) {
         tasks.keySpace(member, bytes);
     }

@@ -423,6 +423,10 @@ public final class MachineDriver implements Port {
             }
             return List.of();
         }
+        if (wire.body() instanceof MachineRpc.Retains report && replica.owns(wire)) {
+            leading.retains(wire.from(), report);
+            return List.of();
+        }
         if (wire.body() instanceof MachineRpc.KeySpace space && replica.owns(wire)) {
             leading.keySpace(wire.from(), space.bytes());
             return List.of();

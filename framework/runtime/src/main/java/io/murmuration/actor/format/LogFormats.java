@@ -11,6 +11,7 @@ import io.murmuration.core.model.LogRpc.SnapshotOffer;
 import io.murmuration.core.model.LogRpc.TypesKnown;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
+import io.murmuration.core.model.ManagedState.Retention;
 import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.SnapshotRpc;
 import io.murmuration.core.model.SnapshotRpc.Held;
@@ -109,6 +110,7 @@ final class LogFormats {
                         MachineRpc.KeySpace.class,
                         (out, report) -> out.number(report.bytes()),
                         in -> new MachineRpc.KeySpace(in.number())),
+                retains(),
                 Format.first(
                         "mc",
                         MachineRpc.CheckRelease.class,
@@ -155,6 +157,21 @@ final class LogFormats {
                                         in.list(BinaryInput::text),
                                         in.version() >= WITH_DIGEST ? in.text() : ""))
                         .withNextVersionIf(report -> !report.digest().isEmpty()));
+    }
+
+    private static Format<MachineRpc.Retains> retains() {
+        return Format.first(
+                "mt",
+                MachineRpc.Retains.class,
+                (out, report) -> {
+                    out.number(report.keys().millis());
+                    out.number(report.keys().bytes());
+                    out.number(report.events().millis());
+                    out.number(report.events().bytes());
+                    out.flag(report.asks());
+                },
+                in -> new MachineRpc.Retains(
+                        new Retention(in.number(), in.number()), new Retention(in.number(), in.number()), in.flag()));
     }
 
     /** {@return a format for each {@link SnapshotRpc}} */

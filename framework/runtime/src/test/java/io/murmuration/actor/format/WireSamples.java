@@ -296,6 +296,12 @@ public final class WireSamples {
         bodies.put(
                 "SchemaReport with a digest",
                 new MachineRpc.SchemaReport(4096, false, List.of("a"), List.of(), List.of(), List.of("a"), "0f3a"));
+        bodies.put(
+                "Retains",
+                new MachineRpc.Retains(
+                        new ManagedState.Retention(86_400_000, 64L << 20),
+                        new ManagedState.Retention(1_000, 4_096),
+                        true));
         bodies.put("Declares", new MachineRpc.Declares(List.of("/", "orders"), true));
         bodies.put("StillFolding", new MachineRpc.StillFolding("9f86d081", 10_000_000_000L, true));
         bodies.put("CannotRead", new MachineRpc.CannotRead(List.of("ann", "bob")));

@@ -51,6 +51,9 @@ final class ScenarioFormatter {
         if (body instanceof MachineRpc.CheckRelease) {
             return "can your release read the data?";
         }
+        if (body instanceof MachineRpc.Retains report) {
+            return report.asks() ? "what does your release retain?" : "retains keys and events";
+        }
         if (body instanceof MachineRpc.KeySpace space) {
             return "has " + space.bytes() + " bytes for keys";
         }

@@ -46,6 +46,7 @@ public final class FeedRows {
     private final MachineOptions.Publishing declared;
     private long millisMax;
     private long declaredBytes;
+    private boolean suspended;
     private long snapshotBytesMax = HEAP_BYTES_MAX;
     private long heapBytesMax = HEAP_BYTES_MAX;
 
@@ -84,8 +85,18 @@ public final class FeedRows {
 
     /** Keeps at least the events that another release's feed does. With null, only this release's limits apply. */
     public void retainAlsoFor(@Nullable FeedRows other) {
-        millisMax = Math.max(declared.time().toMillis(), other == null ? 0 : other.millisMax);
-        declaredBytes = Math.max(declared.bytes(), other == null ? 0 : other.declaredBytes);
+        retainAtLeast(other == null ? 0 : other.millisMax, other == null ? 0 : other.declaredBytes);
+    }
+
+    /** The same, given the limits of that feed. */
+    public void retainAtLeast(long millis, long bytes) {
+        millisMax = Math.max(declared.time().toMillis(), millis);
+        declaredBytes = Math.max(declared.bytes(), bytes);
+    }
+
+    /** While the limits of other releases are unknown, only the heap makes this replica drop events. */
+    public void suspendLimits(boolean unknown) {
+        suspended = unknown;
     }
 
     /** A snapshot has replaced the table. */
@@ -231,6 +242,7 @@ public final class FeedRows {
     /** Whether the next entry will drop events. */
     public boolean isOverdue(long elapsedMillis) {
         return count() > 0
+                && (!suspended || exceeds(Math.min(snapshotBytesMax, heapBytesMax)))
                 && (exceeds(bytesMax())
                         || elapsedMillis - firstMillis > millisMax + Math.min(BATCH_MILLIS_MAX, millisMax / BATCHES));
     }

@@ -88,9 +88,10 @@ final class KeyRetention {
         }
     }
 
-    void step(long now) {
+    /** {@code votersKeepMore} says for a plain state what the stored schema says for entities. */
+    void step(long now, boolean votersKeepMore) {
         ReplicaSchema schema = state.schema();
-        keeps = schema != null && schema.hasOtherFacts();
+        keeps = votersKeepMore || (schema != null && schema.hasOtherFacts());
         if (!followsDisk || !state.managed().areRows() || state.applied().equals(applied)) {
             return;
         }

@@ -44,6 +44,7 @@ public final class LeaderTasks {
     private final AppliedState<?> state;
     private final MachineOptions options;
     private final KeyRetention retention;
+    private final @Nullable VoterRetentions voters;
     private final KeyPressure pressure;
     private final LeaderPort port;
     private final Set<HeldWork> setting;
@@ -88,6 +89,7 @@ public final class LeaderTasks {
         this.state = machine.appliedState();
         this.options = machine.blueprint().machine().options();
         this.retention = new KeyRetention(machine.blueprint(), state, port);
+        this.voters = state.schema() == null ? new VoterRetentions(state, port) : null;
         this.shares = new PartitionShares(state, () -> room);
         this.pressure = new KeyPressure(state, options);
         this.port = port;
@@ -117,6 +119,7 @@ public final class LeaderTasks {
                 || tables.timers.count() > 0
                 || tables.effects.count() > 0
                 || tables.hold.unanswered() != 0
+                || state.feed() != null
                 || pressure.applies()
                 || !retention.wanted().equals(tables.keys.retention());
     }
@@ -191,6 +194,13 @@ public final class LeaderTasks {
     /** Another node reports its disk space for idempotency keys. */
     public void keySpace(Peer from, long bytes) {
         retention.reported(from, bytes);
+    }
+
+    /** Another node reports what its release retains. */
+    public void retains(Peer from, MachineRpc.Retains report) {
+        if (voters != null) {
+            voters.receive(from, report);
+        }
     }
 
     /** Makes dry runs refuse commands for whose data the node has no room, and idempotency keys give way. */
@@ -284,7 +294,10 @@ public final class LeaderTasks {
         }
         withheld.expire(state.logsResults(), now);
         dryRuns.unfinished.expire(now);
-        retention.step(now);
+        if (voters != null && !machine.isReplaying()) {
+            voters.step(now);
+        }
+        retention.step(now, voters != null && voters.keepsKeys());
         if (reports != null) {
             reports.step(now);
         }
@@ -393,6 +406,7 @@ public final class LeaderTasks {
                 reports == null ? Deadline.NEVER : reports.wakeAt(),
                 planner == null ? Deadline.NEVER : planner.wakeAt());
         schemaAt = relations == null ? schemaAt : Deadline.earlier(schemaAt, relations.wakeAt());
+        schemaAt = voters == null ? schemaAt : Deadline.earlier(schemaAt, voters.wakeAt());
         return ticks == null || clock == null
                 ? schemaAt
                 : Deadline.earlier(
