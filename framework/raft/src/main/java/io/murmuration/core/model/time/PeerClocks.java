@@ -3,9 +3,9 @@ package io.murmuration.core.model.time;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The wall clocks of other nodes, from which a replica finds a time that one wrong clock cannot move. Each reading
@@ -22,10 +22,10 @@ public final class PeerClocks {
     private static final long SETBACK_NANOS = 1_000_000_000;
 
     /** Holds the nodes that this one has heard recently. */
-    private final Map<String, Reading> readings = new ConcurrentHashMap<>();
+    private final Map<String, Reading> readings = new HashMap<>();
 
     /** The time of the last applied entry of each group that runs on this node. */
-    private final Map<String, Long> logged = new ConcurrentHashMap<>();
+    private final Map<String, Long> logged = new HashMap<>();
 
     /** @param doubtedAt when the messages began to show an earlier time, or {@link Deadline#NEVER} */
     private record Reading(long millis, long readAt, long doubtedAt) {
@@ -50,7 +50,7 @@ public final class PeerClocks {
     }
 
     /** Takes the wall clock that a message of another node has carried. */
-    public void heard(String node, long millis, long now) {
+    public synchronized void heard(String node, long millis, long now) {
         if (!readings.containsKey(node)) {
             readings.values().removeIf(each -> each.hasExpired(now));
         }
@@ -58,11 +58,11 @@ public final class PeerClocks {
     }
 
     /** Takes the time of a group's last applied entry. */
-    public void applied(String group, long millis) {
+    public synchronized void applied(String group, long millis) {
         logged.put(group, millis);
     }
 
-    public void stopped(String group) {
+    public synchronized void stopped(String group) {
         logged.remove(group);
     }
 
@@ -72,7 +72,7 @@ public final class PeerClocks {
      *
      * @param own this node's wall clock
      */
-    public long agreed(String group, Members members, String self, long own, long now) {
+    public synchronized long agreed(String group, Members members, String self, long own, long now) {
         List<Peer> voters = members.voters();
         long[] clocks = new long[voters.size() + 1];
         int count = 0;
