@@ -17,6 +17,7 @@ import java.util.Set;
 final class HeartbeatBatchChecker {
     private final Set<Sent> sent = new HashSet<>();
 
+    /** The message is as the core has emitted it, before its driver adds the clock. */
     private record Sent(Peer sender, String receiver, ElectionRpc message) {}
 
     void says(SimNode node, String other, ElectionRpc message) {
@@ -31,7 +32,7 @@ final class HeartbeatBatchChecker {
                 wire.body() instanceof ElectionRpc.Heartbeat || wire.body() instanceof ElectionRpc.HeartbeatReply;
         if (heartbeat
                 && node.host().several()
-                && !sent.contains(new Sent(wire.from(), node.name(), (ElectionRpc) wire.body()))) {
+                && !sent.contains(new Sent(wire.from(), node.name(), ((ElectionRpc) wire.body()).withClock(0)))) {
             throw Invariant.OWN_GROUP.violatedBy(node.label() + " received " + EventFormatter.of(wire.body()) + " from "
                     + wire.from() + ", which did not send that message to it in this group.");
         }
