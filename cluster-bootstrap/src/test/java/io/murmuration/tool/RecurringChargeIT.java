@@ -120,21 +120,11 @@ final class RecurringChargeIT {
     @ValueSource(booleans = {true, false})
     void eachPeriodIsChargedOnceAndTheFoldGetsEveryReceipt(boolean sharded) throws Exception {
         List<String> customers = List.of("ann", "bob", "cy", "dee", "eve");
-        Instant before;
+        JsonNode restored;
         try (AdminNodes nodes = new AdminNodes(Files.createDirectory(root.resolve("old")), "n1")) {
-            before = archiveTwoPeriods(nodes, start(nodes, sharded, machine(2, 99)), customers);
+            restored = undoTwoPeriods(nodes, start(nodes, sharded, machine(2, 99)), customers);
         }
-
-        JsonNode restored = CommandRun.of(
-                        "restore",
-                        root.resolve("archive"),
-                        "--until",
-                        before,
-                        "--out",
-                        root.resolve("backup"),
-                        "--json")
-                .exits(0)
-                .json();
+        Instant before = Instant.parse(restored.path("time").asText());
 
         assertThat(restored.path("discardedCommands").asLong()).isEqualTo(1);
         assertThat(restored.path("warnings")).singleElement().asString().contains("Purged data returns");
@@ -192,14 +182,10 @@ final class RecurringChargeIT {
 
     @Test
     void aNewOrderIsChargedAlthoughAnotherShardHasSentItsBill() throws Exception {
-        Instant before;
         try (AdminNodes nodes = new AdminNodes(Files.createDirectory(root.resolve("old")), "n1")) {
-            before = archiveTwoPeriods(
-                    nodes, start(nodes, true, machine(2, 99)), List.of("ann", "bob", "cy", "dee", "eve"));
+            undoTwoPeriods(nodes, start(nodes, true, machine(2, 99)), List.of("ann", "bob", "cy", "dee", "eve"));
         }
         Path backup = root.resolve("backup");
-        CommandRun.of("restore", root.resolve("archive"), "--until", before, "--out", backup)
-                .exits(0);
         Path directory = Files.createDirectory(root.resolve("new"));
         CommandRun.of("restore", backup, "--data-dir", directory.resolve("n1"), "--node=n1", "--members=n1")
                 .exits(0);
@@ -251,8 +237,8 @@ final class RecurringChargeIT {
         awaitPaid(shop, "late", PERIODS);
     }
 
-    /** Returns a time at which each customer's first renewal is pending. */
-    private Instant archiveTwoPeriods(AdminNodes nodes, GroupClient shop, List<String> customers) throws Exception {
+    /** Goes back to a time at which each customer's first renewal is pending, and returns the command's result. */
+    private JsonNode undoTwoPeriods(AdminNodes nodes, GroupClient shop, List<String> customers) throws Exception {
         await().atMost(LONG)
                 .untilAsserted(() -> nodes.run("n1", "hold --confirm shop").exits(0));
         ArchiveFollower follower = new ArchiveFollower(nodes, "n1", root.resolve("archive"));
@@ -266,10 +252,18 @@ final class RecurringChargeIT {
         List.of("ann", "bob", "dee", "eve", "late").forEach(each -> awaitPaid(shop, each, 2));
         await().atMost(LONG).until(() -> thanks.size() == 10 && chargesOf("cy") == 1);
         nodes.run("n1", "purge --group shop").exits(0);
-        nodes.run("n1", "hold --confirm shop").exits(0);
-        follower.awaitNow();
+        JsonNode undone = nodes.run(
+                        "n1",
+                        "undo --json",
+                        root.resolve("archive"),
+                        "--until",
+                        before,
+                        "--out",
+                        root.resolve("backup"))
+                .exits(0)
+                .json();
         follower.stop();
-        return before;
+        return undone;
     }
 
     private static void completeChargeOfCy(AdminNodes nodes, String scope) {

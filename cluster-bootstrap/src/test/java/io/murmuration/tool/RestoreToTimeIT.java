@@ -144,8 +144,7 @@ final class RestoreToTimeIT {
                         "row last of before",
                         "undo with --until " + until);
 
-        JsonNode restored =
-                restore(until, "--json", "--without-outcomes").exits(0).json();
+        JsonNode restored = restore(until, "--json").exits(0).json();
 
         assertThat(restored.path("groups")).hasSize(sharded ? 3 : 1);
         assertThat(restored.path("warnings")).singleElement().asString().contains("discard them again");

@@ -441,28 +441,29 @@ final class UndoIT {
     }
 
     @Test
-    void theStepsOfRestoreUntilChargeEachPeriodOnceToo() throws Exception {
+    void restoreUntilAddsNoOutcomesSoItsStepsHoldTheWorkAndNameUndo() throws Exception {
         makeAMistake("n1", false);
-        nodes.run(members, "hold --confirm shop").exits(0);
-        follower.awaitNow();
-        int lastOldPeriod = periodsOf("ann").size();
+        holdAndArchive();
         stopNodes();
+        int chargedBefore = charged.size();
 
         String printed = CommandRun.of("restore", archive(), "--until", timeOfMistake(), "--out", backup())
                 .exits(0)
                 .out()
                 .replace("--url URL", "--url " + nodes.url(members) + " --token-file " + nodes.tokenFile());
 
+        assertThat(printed).contains("murmuration undo", "they are delivered again", "compare the held work");
         run(linesOf(printed, "murmuration restore ").get(0));
         List<String> options = words(linesOf(printed, "n1: ").get(0).substring(4));
         start(node -> options);
         await().atMost(LONG)
                 .until(() ->
                         run(linesOf(printed, "murmuration timers").get(0)).out().contains("parked"));
+        assertThat(charged).hasSize(chargedBefore);
         stopNodes();
         start(node -> options.subList(0, options.indexOf("--hold")));
-        decide();
-        assertEachPeriodOnce(lastOldPeriod + 3);
+        await().atMost(LONG)
+                .until(() -> periodsOf("ann"), all -> Set.copyOf(all).size() < all.size());
     }
 
     /** Sets a wrong price, after which each subscription is charged several times. */

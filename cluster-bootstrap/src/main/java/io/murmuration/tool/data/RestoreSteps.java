@@ -65,7 +65,7 @@ record RestoreSteps(TimeRestore.Written written, @Nullable String dataDirectory,
                     "compare",
                     "The backup lacks the outcomes of the effects. Before any release, compare the held work with "
                             + absolute(written.list())
-                            + ", as \"Below feature level 8\" in docs/operations/undo.md describes.",
+                            + ", as \"Without the outcomes\" in docs/operations/undo.md describes.",
                     List.of()));
         }
         if (!written.held()) {

@@ -43,12 +43,6 @@ public final class TimeRestore {
             description = "With --until, the history to use if the archive has several of that time.")
     private @Nullable String timeline;
 
-    @Option(
-            names = "--without-outcomes",
-            description = "With --until, leave the outcomes of the later effects out of the backup. A service that"
-                    + " starts from it delivers those effects again.")
-    private boolean withoutOutcomes;
-
     private final boolean isUndo;
 
     /** For {@code restore --until}. */
@@ -96,12 +90,12 @@ public final class TimeRestore {
 
     /** Whether any of the options is given. */
     public boolean isRequested() {
-        return until != null || out != null || timeline != null || withoutOutcomes;
+        return until != null || out != null || timeline != null;
     }
 
     /** Runs {@code restore --until}. */
     public void run(Path archive, Output output) {
-        Written written = writeBackup(archive, null, true, output);
+        Written written = writeBackup(archive, null, true, false, output);
         new RestoreSteps(written, null, RestoreSteps.ANY_URL).report(output, written.json());
         output.document(written.json());
     }
@@ -130,8 +124,9 @@ public final class TimeRestore {
      * Writes the backup and its list, and prints what they hold. Without hosts, it finds those in the archive.
      *
      * @param holdLasts whether a hold with which the archive ends is taken to be still in force
+     * @param withOutcomes whether the backup gets the outcomes of the listed effects, if its feature level allows that
      */
-    Written writeBackup(Path archive, @Nullable Hosts known, boolean holdLasts, Output output) {
+    Written writeBackup(Path archive, @Nullable Hosts known, boolean holdLasts, boolean withOutcomes, Output output) {
         Path target = target();
         RestoreTarget time = time();
         Path effects = target.resolveSibling(target.getFileName() + EFFECTS_SUFFIX);
@@ -142,7 +137,7 @@ public final class TimeRestore {
                 Path list = staging.directory().resolve("effects");
                 Result result = reader.avoidingDamage(() -> {
                     staging.clear();
-                    return write(reader, time, backup, Staging.newFile(list), holdLasts);
+                    return write(reader, time, backup, Staging.newFile(list), holdLasts, withOutcomes);
                 });
                 Interval interval = result.cut().interval();
                 Hosts hosts = known != null ? known : reader.avoidingDamage(() -> Hosts.in(reader, interval));
@@ -156,8 +151,8 @@ public final class TimeRestore {
                 staging.publish(list, effects);
                 staging.publish(backup, target);
                 print(result, target, effects, output);
-                if (!isUndo && result.effects().endsHeld()) {
-                    output.line("The archive ends during a hold. If that was released later, outcomes are missing.");
+                if (!isUndo) {
+                    advise(result, output);
                 }
                 Layout layout = ArchiveReader.layoutOf(interval.timeline());
                 ObjectNode json = json(result, target, effects);
@@ -213,7 +208,8 @@ public final class TimeRestore {
         return CommandException.unusable("--out is \"" + target + "\". Name a path that does not exist yet.");
     }
 
-    private Result write(ArchiveReader reader, RestoreTarget time, Path file, Path list, boolean holdLasts)
+    private Result write(
+            ArchiveReader reader, RestoreTarget time, Path file, Path list, boolean holdLasts, boolean withOutcomes)
             throws IOException {
         Cut cut = time.cutIn(reader.archive, timeline);
         List<String> warnings = time.warnings(reader.archive, cut);
@@ -225,7 +221,7 @@ public final class TimeRestore {
             // Only an undo has seen that the archive reaches the present. Damage may hide what followed a hold.
             boolean endsWithLog = isUndo || reader.archive.problems().isEmpty();
             Interval listed = effects.addLaterIntervals(reader, cut, holdLasts && endsWithLog, warnings);
-            boolean hasOutcomes = backup.storesHold && !withoutOutcomes;
+            boolean hasOutcomes = backup.storesHold && withOutcomes;
             if (hasOutcomes && effects.mayRepeat()) {
                 backup.addOutcomes(file, effects);
             }
@@ -264,6 +260,16 @@ public final class TimeRestore {
                                 stop.group(), stop.index(), ArchiveTimes.format(stop.timeMillis()), stop.applied())));
         result.effects().print(output, result.listedUntil(), list, result.hasOutcomes());
         result.warnings().forEach(warning -> output.progress("Warning: " + warning));
+    }
+
+    private static void advise(Result result, Output output) {
+        if (result.effects().endsHeld()) {
+            output.line("The archive ends during a hold. If that was released later, the list lacks effects.");
+        }
+        if (result.backup().storesHold && result.effects().mayRepeat()) {
+            output.line("A service that starts from this backup can deliver effects a second time. To replace the old"
+                    + " service, use \"murmuration undo\" with another --out instead, whose backup prevents that.");
+        }
     }
 
     private static ObjectNode json(Result result, Path target, Path list) {

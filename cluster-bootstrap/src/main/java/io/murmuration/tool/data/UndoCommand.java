@@ -58,6 +58,12 @@ public final class UndoCommand extends RemoteCommand {
                     + " incomplete.")
     private boolean offline;
 
+    @Option(
+            names = "--without-outcomes",
+            description = "Leave the outcomes of the later effects out of the backup. A service that starts from it"
+                    + " delivers those effects again.")
+    private boolean withoutOutcomes;
+
     private final List<String> warnings = new ArrayList<>();
 
     /** The command that releases the old service, once that may be held. */
@@ -81,7 +87,7 @@ public final class UndoCommand extends RemoteCommand {
                 holdAndAwait(old);
             }
             Hosts running = old == null ? null : old.hosts();
-            TimeRestore.Written written = restore.writeBackup(archive, running, old != null, output);
+            TimeRestore.Written written = restore.writeBackup(archive, running, old != null, !withoutOutcomes, output);
             report(written, old != null);
             return ExitCodes.FINE;
         } catch (CommandException failure) {

@@ -130,8 +130,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
     private void requireOnlyTimeOptions() {
         for (OptionSpec given : spec.commandLine().getParseResult().matchedOptions()) {
-            if (!List.of("--until", "--out", "--timeline", "--without-outcomes", "--json")
-                    .contains(given.longestName())) {
+            if (!List.of("--until", "--out", "--timeline", "--json").contains(given.longestName())) {
                 throw CommandException.unusable(given.longestName() + " does not go with --until, --out or --timeline."
                         + " First run murmuration restore ARCHIVE --until TIME --out BACKUP once. Then restore that"
                         + " backup for each member, with the other options.");

@@ -73,9 +73,7 @@ final class TimeRestores {
     private static Path backupUntil(Life life, String time) throws IOException {
         life.archiving.keepUp();
         Path backup = life.cluster.newPath("backup");
-        // Nobody decides on doubtful effects here.
-        ToolRun restore = ToolRun.of(
-                "restore " + life.archiving.directory + " --without-outcomes --until " + time + " --out " + backup);
+        ToolRun restore = ToolRun.of("restore " + life.archiving.directory + " --until " + time + " --out " + backup);
         restore.succeeds();
         life.log(restore.printed());
         return backup;
