@@ -72,6 +72,9 @@ final class RolloutMutants {
                 Mutant.of("other effects count as adopted", SOURCE, "a canary stops the majority's effects")
                         .patch("actor/driver/EntityScanDriver.java", " && !schema.hasOtherFacts()", "")
                         .caughtByUnitTest(BAD + "aCanaryThatDiffersOnlyInItsEffectsLosesToTheMajority"),
+                Mutant.of("unrecorded releases count as one", SOURCE, "nodes refuse the release that a canary follows")
+                        .patch("core/log/MemberReleases.java", "fit.facts().equals(state.fit().facts())", "true")
+                        .caughtByUnitTest(BAD + "aCanaryRecordsNoFactsThoughTheGroupWasIdleUnderTheLastRelease"),
                 Mutant.of("canary records its facts", SOURCE, "check-release approves the bad release")
                         .patch(GUARD, " || own.type().equals(DeclaredSchema.FACTS)", "")
                         .caughtByUnitTest(BAD + "theFactsOfAReleaseAreRecordedOnceAllVotersHaveIt"),

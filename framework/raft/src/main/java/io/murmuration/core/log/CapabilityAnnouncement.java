@@ -29,6 +29,7 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
     private static final String INDICES_LACKED = "indices-lacked";
     private static final String OTHER_FACTS = "other-facts";
     private static final String CODE = "code";
+    private static final String FACTS = "facts";
 
     private static final String DISK = "disk";
     private static final String LEVEL = "feature-level=";
@@ -87,7 +88,8 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
                 settings.containsKey(UNREADABLE),
                 lacked.matches("[0-9]{1,9}") ? Integer.parseInt(lacked) : 0,
                 settings.containsKey(OTHER_FACTS),
-                settings.getOrDefault(CODE, ""));
+                settings.getOrDefault(CODE, ""),
+                settings.getOrDefault(FACTS, ""));
     }
 
     /** Adds what a member has learned about its release. {@code yieldsTo} may be empty. */
@@ -97,6 +99,8 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
         all.remove(YIELDS, "");
         all.put(CODE, fit.code());
         all.remove(CODE, "");
+        all.put(FACTS, fit.facts());
+        all.remove(FACTS, "");
         if (fit.isUnadopted()) {
             all.put(UNADOPTED, "");
         }

@@ -274,10 +274,7 @@ final class MemberReleases {
                 others.stream().filter(peer -> !running.contains(peer)).toList(),
                 !releases.keySet().containsAll(running),
                 mayDefer,
-                running.stream()
-                        .allMatch(peer -> hasAnnounced(peer)
-                                && releaseOf(peer).equals(own)
-                                && (!state.fit().otherFacts() || fitOf(peer).otherFacts())),
+                running.stream().allMatch(this::hasOwnRelease),
                 readers().stream()
                         .filter(peer -> running.contains(peer) || replication.answers(peer, now))
                         .map(Peer::node)
@@ -285,6 +282,18 @@ final class MemberReleases {
                 others.stream().anyMatch(peer -> !fitOf(peer).unreadable()),
                 keepers,
                 majority(now));
+    }
+
+    /**
+     * An idle group records no release, so two later ones can both differ from the recorded one. Facts may also vary
+     * between two starts of the same code, which must not prevent its adoption.
+     */
+    private boolean hasOwnRelease(Peer voter) {
+        ReleaseFit fit = fitOf(voter);
+        return hasAnnounced(voter)
+                && releaseOf(voter).equals(own)
+                && (!state.fit().otherFacts() || fit.otherFacts())
+                && (fit.facts().equals(state.fit().facts()) || !hasOtherCode(voter));
     }
 
     private VoterTypes.Voter describe(Peer voter, List<Peer> running) {

@@ -8,12 +8,14 @@ package io.murmuration.core.model;
  * @param indicesLacked how many of the group's indices it does not declare, or has wrong entries of
  * @param otherFacts whether the group has recorded other {@linkplain Codec#releaseFacts facts} than this release's
  * @param code its {@link Codec#releaseDigest}, or empty
+ * @param facts a hash of its own facts, or empty
  */
-public record ReleaseFit(Adoption adoption, boolean unreadable, int indicesLacked, boolean otherFacts, String code) {
+public record ReleaseFit(
+        Adoption adoption, boolean unreadable, int indicesLacked, boolean otherFacts, String code, String facts) {
 
     /** That of a release that can maintain all indices. */
     public ReleaseFit(Adoption adoption, boolean unreadable) {
-        this(adoption, unreadable, 0, false, "");
+        this(adoption, unreadable, 0, false, "", "");
     }
 
     /** That of a plain state, of a Machine that has yet to report, and of a member before 0.6.0. */

@@ -347,7 +347,10 @@ final class EntityScanDriver {
                 || otherFacts != reported.otherFacts()
                 || adoption != reported.adoption()
                 || lacked != reported.indicesLacked()) {
-            reported = new ReleaseFit(adoption, unreadable, lacked, otherFacts, code);
+            String facts =
+                    adoption == Adoption.UNKNOWN ? "" : core.blueprint().codec().releaseFacts();
+            String hash = facts.isEmpty() ? "" : Integer.toHexString(facts.hashCode());
+            reported = new ReleaseFit(adoption, unreadable, lacked, otherFacts, code, hash);
             host.toLog(new LogMessage.ReleaseIs(reported));
         }
     }

@@ -398,6 +398,25 @@ final class BadReleaseTest {
         assertThat(recordedFacts()).isEqualTo("new");
     }
 
+    @Test
+    void aCanaryRecordsNoFactsThoughTheGroupWasIdleUnderTheLastRelease() {
+        Release idle = release("Count", "Tick");
+        Release canary = release("Count", "Tick");
+        beginCanary(GOOD, new Code("1", "first", ""), idle, new Code("2", "second", ""));
+        deploy(idle, second, third);
+        group.codes.put(canary, new Code("3", "third", ""));
+        deploy(canary, first);
+        assertThat(group.transferTo(first).failure).isNull();
+        add("a");
+        assertThat(recordedFacts()).isEqualTo("first");
+
+        // Other code with the same facts holds nothing back.
+        group.codes.put(canary, new Code("4", "second", ""));
+        deploy(canary, first);
+        add("a");
+        assertThat(recordedFacts()).isEqualTo("second");
+    }
+
     private String recordedFacts() {
         return StoredSchema.read(group.leader().machine().appliedState().table())
                 .history()
