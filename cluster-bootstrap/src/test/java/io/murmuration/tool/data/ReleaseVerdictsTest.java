@@ -147,6 +147,32 @@ final class ReleaseVerdictsTest extends DataFiles {
         }
     }
 
+    /** Its step for version 1 also runs for version 2. */
+    static final class Unguarded extends Tripled {
+        @Override
+        public int currentVersion() {
+            return 3;
+        }
+
+        @Override
+        public JsonNode transform(int from, JsonNode json) {
+            return super.transform(1, json);
+        }
+    }
+
+    /** The release has recorded its samples with a diary of version 2, and another diary still has version 1. */
+    private Path withBothVersions(Application release) throws IOException {
+        Path first = filled(FIRST, 0, 8).backUp(next());
+        FoldedService service = filled(release, 0, 8).restore(first);
+        String facts = DeclaredSchema.FACTS + "~" + service.codec.releaseFacts();
+        Stream.of(
+                        service.shards.getFirst().schema().description(),
+                        new SchemaChange(SchemaChange.Step.ADOPT, "", facts))
+                .forEach(change -> service.fold(0, new Payload.SchemaChanged(change.text())));
+        service.ask(0, null, new Diaries.Write("bo", "Tuesday"));
+        return service.backUp(next());
+    }
+
     private Application migratingWith(Class<?> migration) throws IOException {
         return Diaries.start(
                 Diaries.first(),
@@ -159,7 +185,7 @@ final class ReleaseVerdictsTest extends DataFiles {
         try (Application doubling = migratingWith(Diaries.Doubled.class);
                 Application edited = migratingWith(Tripled.class);
                 Application corrected = migratingWith(Corrected.class)) {
-            Path backup = filled(doubling, 0, 8).backUp(next());
+            Path backup = withBothVersions(doubling);
 
             assertLines(check(doubling, backup));
             assertLines(check(edited, backup), "breaking: The migration of .* reads version 1 differently.*to 3");
@@ -175,12 +201,37 @@ final class ReleaseVerdictsTest extends DataFiles {
         try (Application doubling = migratingWith(Diaries.Doubled.class);
                 Application edited = migratingWith(Tripled.class);
                 Application corrected = migratingWith(Corrected.class)) {
-            Path backup = filled(doubling, 0, 8).backUp(next());
+            Path backup = withBothVersions(doubling);
 
             assertThat(refusalsOf(doubling, backup)).isEmpty();
             assertThat(refusalsOf(corrected, backup)).isEmpty();
             assertThatThrownBy(() -> refusalsOf(edited, backup))
                     .hasMessageContainingAll("would misread", "reads version 1 differently");
+        }
+    }
+
+    @Test
+    void aMigrationMayChangeForAVersionThatNoValueHas() throws IOException {
+        try (Application doubling = migratingWith(Diaries.Doubled.class);
+                Application edited = migratingWith(Tripled.class)) {
+            Path backup = filled(doubling, 0, 8).backUp(next());
+
+            assertLines(check(edited, backup));
+            assertThat(refusalsOf(edited, backup)).isEmpty();
+        }
+    }
+
+    @Test
+    void aNewVersionMustNotRepeatTheFormerStep() throws IOException {
+        try (Application doubling = migratingWith(Diaries.Doubled.class);
+                Application unguarded = migratingWith(Unguarded.class)) {
+            Path backup = filled(doubling, 0, 8).backUp(next());
+
+            assertThatThrownBy(() -> refusalsOf(unguarded, backup)).hasMessageContaining("converts values twice");
+            assertLines(
+                    check(unguarded, backup),
+                    "breaking: The migration of .* converts version 2 as if it were version 1",
+                    "needs a step: The migration of .* goes from version 2 to 3");
         }
     }
 

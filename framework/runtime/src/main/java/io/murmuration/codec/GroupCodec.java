@@ -559,11 +559,8 @@ public class GroupCodec implements Codec {
     }
 
     @Override
-    public List<String> editedMigrations(String facts) {
-        return migrationSamples.changesSince(ReleaseFacts.parse(facts)).stream()
-                .filter(MigrationSamples.Change::keepsVersion)
-                .map(MigrationSamples.Change::text)
-                .toList();
+    public Map<String, Predicate<Encoded>> editedMigrations(String facts) {
+        return migrationSamples.mistakesSince(ReleaseFacts.parse(facts), this::formOf);
     }
 
     public MigrationSamples migrationSamples() {

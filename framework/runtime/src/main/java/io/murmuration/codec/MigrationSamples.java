@@ -9,15 +9,13 @@ import io.murmuration.codec.cbor.Manifest;
 import io.murmuration.codec.cbor.Migration;
 import io.murmuration.codec.cbor.MigrationProbe;
 import io.murmuration.codec.cbor.Parsers;
+import io.murmuration.codec.cbor.ReachableClasses;
 import io.murmuration.codec.cbor.WriteMode;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.internal.ApplicationErrors;
 import java.io.IOException;
-import java.io.InputStream;
-import java.lang.classfile.ClassFile;
-import java.lang.classfile.constantpool.MethodRefEntry;
-import java.lang.classfile.constantpool.PoolEntry;
-import java.lang.classfile.constantpool.StringEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -28,8 +26,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import org.apache.pekko.serialization.jackson.JacksonMigration;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,24 +43,19 @@ public final class MigrationSamples {
     /** How many of a migration's first versions are sampled. */
     private static final int VERSIONS_MAX = 16;
 
-    private static final int WORDS_MAX = 48;
-
-    /** Results that depend on these would make a node refuse its own release after a restart. */
-    private static final Set<String> ENVIRONMENT =
-            Set.of("now", "currentTimeMillis", "getenv", "getProperty", "getDefault", "systemDefault");
-
     private static final HexFormat HEX = HexFormat.of();
 
     private final CborSerializer cbor;
     private final Map<String, Class<?>> classes = new HashMap<>();
+    private final Map<Migration, MigrationCode> codes = new ConcurrentHashMap<>();
 
     /**
-     * A migration that reads an earlier version differently.
+     * A migration that reads the stored values of a version differently.
      *
-     * @param keepsVersion whether it has the recorded version, so that nothing shows that the change is intended
+     * @param isMistake whether nothing shows that this is intended, so that no such value may be read
      * @param text the problem and its remedy
      */
-    public record Change(boolean keepsVersion, String text) {}
+    public record Change(Class<?> type, int version, boolean isMistake, String text) {}
 
     /** A value with its manifest, and the result with its own. */
     private record Recorded(String manifest, String stored, String resultManifest, String result) {
@@ -76,11 +73,12 @@ public final class MigrationSamples {
     void addTo(ReleaseFacts facts, Set<String> migrated) {
         for (Migration migration : cbor.migrations().all()) {
             Class<?> type = classes.get(migration.type());
-            if (type != null && migrated.contains(cbor.aliases().stored(type))) {
-                List<PoolEntry> constants = constantsOf(migration.code().getClass());
+            if (type != null && migrated.contains(cbor.aliases().stored(type)) && takesSamples(type)) {
+                MigrationCode code = codeOf(migration);
+                facts.put(Topic.MIGRATION_CODE, cbor.aliases().stored(type), List.of(code.hash()));
                 for (int from = 1; from < Math.min(migration.current(), VERSIONS_MAX + 1); from++) {
                     Migration.Step step = new Migration.Step(migration, from);
-                    List<List<String>> samples = attempt(() -> samplesOf(type, step, constants));
+                    List<List<String>> samples = attempt(() -> samplesOf(type, step, code.words()));
                     for (int at = 0; samples != null && at < samples.size(); at++) {
                         facts.put(
                                 at == 0 ? Topic.MIGRATION : Topic.MIGRATION_VARIANT,
@@ -92,10 +90,21 @@ public final class MigrationSamples {
         }
     }
 
-    private List<List<String>> samplesOf(Class<?> type, Migration.Step step, List<PoolEntry> constants) {
-        if (constants.stream().anyMatch(MigrationSamples::readsEnvironment)) {
-            return List.of();
-        }
+    private MigrationCode codeOf(Migration migration) {
+        return codes.computeIfAbsent(
+                migration, any -> MigrationCode.of(migration.code().getClass()));
+    }
+
+    /** A read may also run the migrations of the classes within. */
+    private boolean takesSamples(Class<?> type) {
+        Set<Class<?>> within = ReachableClasses.from(cbor.mapper().constructType(type));
+        return cbor.migrations().all().stream()
+                .filter(migration ->
+                        within.stream().anyMatch(each -> each.getName().equals(migration.type())))
+                .allMatch(migration -> codeOf(migration).takesSamples());
+    }
+
+    private List<List<String>> samplesOf(Class<?> type, Migration.Step step, List<String> words) {
         CborMapping form = cbor.form(cbor.mapper().constructType(type));
         SortedMap<String, Integer> versions =
                 new TreeMap<>(Manifest.parse(form.manifest()).versions());
@@ -106,7 +115,7 @@ public final class MigrationSamples {
                 attempt(() -> treeOf(
                         form.write(Objects.requireNonNull(new SampleCommand(type, -1).with("")), WriteMode.TAGGED))),
                 cbor.mapper().createObjectNode());
-        return new MigrationProbe(step, reading(manifest), cbor.mapper(), current, wordsIn(constants))
+        return new MigrationProbe(step, reading(manifest), cbor.mapper(), current, words)
                 .samples().stream()
                         .map(sample -> List.of(
                                 manifest,
@@ -115,37 +124,6 @@ public final class MigrationSamples {
                                 HEX.formatHex(sample.result())))
                         .filter(fields -> "".equals(attempt(() -> differenceIn(Recorded.of(fields)))))
                         .toList();
-    }
-
-    private static boolean readsEnvironment(PoolEntry constant) {
-        return constant instanceof MethodRefEntry method
-                && method.owner().asInternalName().startsWith("java/")
-                && ENVIRONMENT.contains(method.name().stringValue());
-    }
-
-    /** The texts in a migration lead into its branches. */
-    private static List<String> wordsIn(List<PoolEntry> constants) {
-        return constants.stream()
-                .map(each -> each instanceof StringEntry text ? text.stringValue() : "")
-                .filter(text -> text.matches("\\p{L}[\\p{L}\\p{N}_. -]{0,39}"))
-                .distinct()
-                .sorted()
-                .limit(WORDS_MAX)
-                .toList();
-    }
-
-    private static List<PoolEntry> constantsOf(Class<?> migration) {
-        List<PoolEntry> all = new ArrayList<>();
-        for (Class<?> each = migration; each != JacksonMigration.class; each = each.getSuperclass()) {
-            try (InputStream in = each.getResourceAsStream("/" + each.getName().replace('.', '/') + ".class")) {
-                if (in != null) {
-                    ClassFile.of().parse(in.readAllBytes()).constantPool().forEach(all::add);
-                }
-            } catch (IOException | IllegalArgumentException unreadable) {
-                // The samples then have only ordinary texts.
-            }
-        }
-        return all;
     }
 
     /** Describes each migration that has so far built an inner value whose meaning depends on its version. */
@@ -159,51 +137,156 @@ public final class MigrationSamples {
                 .toList();
     }
 
-    /** One change for each migration that contradicts a recorded sample. */
-    public List<Change> changesSince(ReleaseFacts facts) {
-        Map<String, Change> changes = new TreeMap<>();
-        for (Topic topic : List.of(Topic.MIGRATION, Topic.MIGRATION_VARIANT)) {
-            facts.about(topic)
-                    .forEach((name, fields) -> changes.computeIfAbsent(
-                            name.split(" ", -1)[0], type -> attempt(() -> changeOf(type, Recorded.of(fields)))));
-        }
-        return List.copyOf(changes.values());
+    /** The stored names of the types whose migrations cannot be compared with those of a release. */
+    public Set<String> uncompared(ReleaseFacts facts, Set<String> migrated) {
+        Set<String> names = new TreeSet<>(migrated);
+        facts.about(Topic.MIGRATION).forEach((name, fields) -> {
+            if (!Boolean.FALSE.equals(attempt(() -> takesSamples(classOf(Recorded.of(fields)))))) {
+                names.remove(name.split(" ", -1)[0]);
+            }
+        });
+        return names;
     }
 
-    private @Nullable Change changeOf(String type, Recorded sample) throws IOException {
-        int before = Manifest.parse(sample.resultManifest()).versionOf(type);
-        Manifest own = Manifest.parse(reading(sample.manifest()).manifest());
+    /** One change for each version of which a migration contradicts a recorded sample. */
+    public List<Change> changesSince(ReleaseFacts facts) {
+        Map<String, List<Recorded>> byVersion = new TreeMap<>();
+        for (Topic topic : List.of(Topic.MIGRATION, Topic.MIGRATION_VARIANT)) {
+            facts.about(topic)
+                    .forEach((name, fields) -> byVersion
+                            .computeIfAbsent(name.substring(0, name.lastIndexOf(' ')), any -> new ArrayList<>())
+                            .add(Recorded.of(fields)));
+        }
+        return byVersion.values().stream()
+                .flatMap(samples -> Stream.ofNullable(attempt(() -> changeOf(samples, facts))))
+                .toList();
+    }
+
+    /** See {@link Codec#editedMigrations}. {@code forms} returns the mapping that reads a manifest, or throws. */
+    Map<String, Predicate<Encoded>> mistakesSince(ReleaseFacts facts, Function<String, CborMapping> forms) {
+        Map<String, Predicate<Encoded>> mistakes = new TreeMap<>();
+        for (Change change : changesSince(facts)) {
+            if (change.isMistake()) {
+                mistakes.put(
+                        change.text(),
+                        value -> value.serializer() == CborSerializer.IDENTIFIER
+                                && holds(() -> forms.apply(value.manifest()).migrates(change.type())
+                                        && versionIn(value, change.type()) == change.version()));
+            }
+        }
+        return mistakes;
+    }
+
+    private int versionIn(Encoded value, Class<?> type) {
+        Manifest manifest = Manifest.parse(GroupCodec.typeOf(value.manifest()));
+        return cbor.aliases().names(type.getName()).stream()
+                .mapToInt(manifest::versionOf)
+                .max()
+                .orElse(1);
+    }
+
+    private Class<?> classOf(Recorded sample) {
+        return reading(sample.manifest()).type().getRawClass();
+    }
+
+    private @Nullable Change changeOf(List<Recorded> samples, ReleaseFacts facts) {
+        Recorded first = samples.getFirst();
+        Class<?> type = classOf(first);
+        String name = Manifest.parse(first.manifest()).type();
+        int from = Manifest.parse(first.manifest()).versionOf(name);
+        int before = Manifest.parse(first.resultManifest()).versionOf(name);
+        Manifest own = Manifest.parse(reading(first.manifest()).manifest());
         int now = own.versionOf(own.type());
-        String difference = now < before ? "" : differenceIn(sample);
-        if (difference.isEmpty()) {
+        String difference = now < before || !takesSamples(type)
+                ? null
+                : samples.stream()
+                        .flatMap(sample -> Stream.ofNullable(attempt(() -> differenceIn(sample))))
+                        .filter(text -> !text.isEmpty())
+                        .findFirst()
+                        .orElse(null);
+        if (difference == null) {
             return null;
         }
-        String problem = "The migration of " + type + " reads version "
-                + Manifest.parse(sample.manifest()).versionOf(type) + " differently than before"
-                + (now == before ? ", but still has version " + now : "") + ": " + difference + ".";
+        String subject = "The migration of " + name;
+        if (now > before && convertsTwice(samples)) {
+            return new Change(
+                    type,
+                    before,
+                    true,
+                    subject + " converts version " + before + " as if it were version " + from + ", so it converts"
+                            + " values twice: " + difference + ". Let transform check fromVersion before each step.");
+        }
+        String problem = subject + " reads version " + from + " differently than before";
+        String rewritten = " Values that commands have rewritten meanwhile keep the former result.";
+        if (now > before) {
+            return new Change(
+                    type,
+                    from,
+                    false,
+                    problem + ": " + difference + ". Deploy it only if that is a correction." + rewritten);
+        }
+        List<String> code = facts.about(Topic.MIGRATION_CODE).get(name);
+        if (cbor.migrations().all().stream()
+                .anyMatch(each -> each.type().equals(type.getName())
+                        && List.of(codeOf(each).hash()).equals(code))) {
+            // No rollback would help, so a refusal could stop every node at its next restart.
+            return new Change(
+                    type,
+                    from,
+                    false,
+                    problem + ", although its code is the same: " + difference + ". Let it depend only on the stored"
+                            + " value, and not on settings, resources or the order of a hash table.");
+        }
         return new Change(
-                now == before,
-                problem
-                        + (now == before
-                                ? " Undo that edit. If it is a correction, raise currentVersion to " + (now + 1)
-                                        + ", and let transform return version " + now + " unchanged."
-                                : " Deploy it only if that is a correction.")
-                        + " Values that commands have rewritten meanwhile keep the former result.");
+                type,
+                from,
+                true,
+                problem + ", but still has version " + now + ": " + difference + ". Undo that edit. If it is a"
+                        + " correction, raise currentVersion to " + (now + 1) + ", and let transform return version "
+                        + now + " unchanged." + rewritten);
+    }
+
+    /** Whether the version of the recorded results is read like that of the values, by a step that must run once. */
+    private boolean convertsTwice(List<Recorded> samples) {
+        CborMapping earlier = reading(samples.getFirst().manifest());
+        CborMapping later = reading(samples.getFirst().resultManifest());
+        List<byte[]> values =
+                samples.stream().map(sample -> HEX.parseHex(sample.stored())).toList();
+        return values.stream()
+                        .allMatch(value -> attempt(() -> earlier.read(value)) == null
+                                || holds(() -> isSame(earlier, earlier.read(value), later.read(value))))
+                && values.stream()
+                        .anyMatch(value -> holds(() -> {
+                            Object once = earlier.read(value);
+                            return !isSame(earlier, once, later.read(earlier.write(once, WriteMode.TAGGED)));
+                        }));
+    }
+
+    private static boolean holds(Callable<@Nullable Boolean> condition) {
+        return Boolean.TRUE.equals(attempt(condition));
     }
 
     /** Returns an empty text if this release reads the value and its recorded result as the same. */
     private String differenceIn(Recorded sample) throws IOException {
         CborMapping form = reading(sample.manifest());
         byte[] stored = HEX.parseHex(sample.stored());
+        byte[] result = HEX.parseHex(sample.result());
         Object now = form.read(stored);
-        Object before = reading(sample.resultManifest()).read(HEX.parseHex(sample.result()));
-        byte[] written = form.write(now, WriteMode.TAGGED);
-        byte[] recorded = form.write(before, WriteMode.TAGGED);
-        if (now.equals(before) || Arrays.equals(form.canonical(now, written), form.canonical(before, recorded))) {
+        Object before = reading(sample.resultManifest()).read(result);
+        if (isSame(form, now, before)) {
             return "";
         }
-        return "the made-up value " + textOf(stored) + " became " + textOf(recorded) + ", and now becomes "
-                + textOf(written);
+        String reread = textOf(form.write(before, WriteMode.TAGGED));
+        return "the made-up value " + textOf(stored) + " became " + textOf(result)
+                + (reread.equals(textOf(result)) ? "" : " (which is now read as " + reread + ")")
+                + ", and now becomes " + textOf(form.write(now, WriteMode.TAGGED));
+    }
+
+    private static boolean isSame(CborMapping form, Object one, Object other) throws IOException {
+        return one.equals(other)
+                || Arrays.equals(
+                        form.canonical(one, form.write(one, WriteMode.TAGGED)),
+                        form.canonical(other, form.write(other, WriteMode.TAGGED)));
     }
 
     private static String textOf(byte[] value) throws IOException {

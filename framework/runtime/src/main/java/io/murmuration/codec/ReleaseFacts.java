@@ -90,6 +90,8 @@ public record ReleaseFacts(Map<String, List<String>> items) {
         UNUSUAL_KEY,
         /** The same for each enum constant that changes the key, as the command, a space and a number. */
         CONSTANT_KEY,
+        /** A type with samples of its migration, and a hash of that migration's code. */
+        MIGRATION_CODE,
         /**
          * A made-up value of an earlier version and what its migration makes of it, each after its manifest. The name
          * is the type, the version and a number.

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -98,7 +99,14 @@ final class MigrationSamplesTest {
         String facts = codecOf(SYSTEM).releaseFacts();
         assertThat(codecOf(SYSTEM).releaseFacts()).isEqualTo(facts);
         edit = after;
-        return codecOf(SYSTEM).editedMigrations(facts);
+        return editsSince(facts);
+    }
+
+    /** The tests swap a migration's behavior without editing its class, so this leaves out the hash of its code. */
+    private static List<String> editsSince(String recorded) {
+        ReleaseFacts facts = ReleaseFacts.parse(recorded);
+        facts.items().keySet().removeIf(item -> item.startsWith(ReleaseFacts.Topic.MIGRATION_CODE + " "));
+        return List.copyOf(codecOf(SYSTEM).editedMigrations(facts.text()).keySet());
     }
 
     private static void renameAll(ObjectNode loan, int extraDays) {
@@ -169,10 +177,71 @@ final class MigrationSamplesTest {
         edit = loan -> {};
         String facts = codecOf(SYSTEM).releaseFacts();
         formerGold = "BASIC";
-        List<String> edits = codecOf(SYSTEM).editedMigrations(facts);
+        List<String> edits = editsSince(facts);
         formerGold = "GOLD";
 
         assertThat(edits).singleElement().asString().contains("\"PREMIUM\" became \"GOLD\", and now becomes \"BASIC\"");
+    }
+
+    @Test
+    void theCodeThatRecordedTheSamplesIsNeverRefused() {
+        edit = loan -> loan.put("reader", "from one setting");
+        String facts = codecOf(SYSTEM).releaseFacts();
+        edit = loan -> loan.put("reader", "from another");
+        GroupCodec restarted = (GroupCodec) codecOf(SYSTEM);
+
+        assertThat(restarted.editedMigrations(facts)).isEmpty();
+        assertThat(restarted.migrationSamples().changesSince(ReleaseFacts.parse(facts)))
+                .singleElement()
+                .satisfies(change -> assertThat(change.text()).contains("its code is the same"));
+    }
+
+    static final class Periods {
+        static int endOfYear(int period) {
+            int days = 0;
+            while (days < 365) {
+                days += period;
+            }
+            return days;
+        }
+    }
+
+    /** It would never return for a period of 0, which no stored loan has. */
+    static final class Looping extends Second {
+        @Override
+        public JsonNode transform(int from, JsonNode json) {
+            Optional<Integer> period = Optional.of(json.path("days").asInt());
+            return ((ObjectNode) json)
+                    .put("days", period.map(Periods::endOfYear).orElseThrow());
+        }
+    }
+
+    static final class Summing extends Second {
+        @Override
+        public JsonNode transform(int from, JsonNode json) {
+            int days = 0;
+            for (JsonNode period : json.path("periods")) {
+                for (String part : period.asText().split(",", -1)) {
+                    for (int at = 0; at < part.length(); at++) {
+                        days += part.charAt(at);
+                    }
+                }
+            }
+            return ((ObjectNode) json).put("days", days);
+        }
+    }
+
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aMigrationThatAValueCouldKeepInALoopGetsNoMadeUpOne() {
+        edit = loan -> {};
+        String earlier = codecOf(SYSTEM).releaseFacts();
+        Codec looping = codecOf(RELEASES.system(MigrationSamplesTest.class, "", "\"~Loan\" = \"~Looping\""));
+
+        assertThat(ReleaseFacts.parse(looping.releaseFacts()).about(ReleaseFacts.Topic.MIGRATION))
+                .isEmpty();
+        assertThat(looping.editedMigrations(earlier)).isEmpty();
+        assertThat(MigrationCode.of(Summing.class).takesSamples()).isTrue();
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.murmuration.core.model;
 
 import io.murmuration.core.model.hash.Digest;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -560,14 +559,14 @@ public interface Codec {
     }
 
     /**
-     * Finds the migrations that have kept their version, but read an earlier one differently than another release.
+     * Finds the migrations that read a version differently than another release by mistake.
      *
      * @param facts the {@link #releaseFacts} of that release
-     * @return each problem with its remedy
+     * @return each problem with its remedy, and a test for the stored values that it may affect
      * @since 0.6.0
      */
-    default List<String> editedMigrations(String facts) {
-        return List.of();
+    default Map<String, Predicate<Encoded>> editedMigrations(String facts) {
+        return Map.of();
     }
 
     /** Thrown when a value cannot be encoded or decoded. */

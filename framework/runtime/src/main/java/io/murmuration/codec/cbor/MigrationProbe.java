@@ -1,5 +1,7 @@
 package io.murmuration.codec.cbor;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -191,12 +193,25 @@ public final class MigrationProbe {
                 .toList());
     }
 
+    /** A text that the migration replaces counts apart from its replacement, although both have the same result. */
     private static List<Trial> distinct(List<Trial> trials) {
-        Set<JsonNode> results = new HashSet<>();
+        Set<List<Object>> results = new HashSet<>();
         return trials.stream()
-                .filter(each -> each.sample() != null
-                        && results.add(NODES.binaryNode(each.sample().result())))
+                .filter(each -> {
+                    String result = each.sample() == null
+                            ? null
+                            : new String(each.sample().result(), ISO_8859_1);
+                    return result != null && results.add(List.of(result, textsKept(each.tree(), result)));
+                })
                 .toList();
+    }
+
+    private static int textsKept(JsonNode tree, String result) {
+        int kept = tree.isTextual() && result.contains(tree.asText()) ? 1 : 0;
+        for (JsonNode child : tree) {
+            kept += textsKept(child, result);
+        }
+        return kept;
     }
 
     /** Returns null if the tree lacks the object that has the field. */

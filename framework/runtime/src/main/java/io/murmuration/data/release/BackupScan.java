@@ -148,6 +148,9 @@ record BackupScan(
     }
 
     private void requireUnchanged(Encoded stored, @Nullable Object value, String what, String key) {
+        if (meanings != null) {
+            meanings.addValue(stored, key);
+        }
         String lost = value == null ? null : RewrittenValues.lostFrom(stored, value, release.codec());
         if (lost != null) {
             release.report()

@@ -9,6 +9,7 @@ import io.murmuration.codec.GroupCodec;
 import io.murmuration.codec.ReleaseFacts;
 import io.murmuration.codec.ReleaseFacts.Topic;
 import io.murmuration.core.apply.leader.UnreadableValues;
+import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
@@ -33,7 +34,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -63,6 +63,7 @@ final class MeaningChanges {
     private final ReleaseFacts after;
     private final List<Class<?>> answers;
     private final Predicate<Encoded> retired;
+    private final Map<String, Predicate<Encoded>> misread;
 
     MeaningChanges(ReleaseCheck release, @Nullable StoredSchema stored) {
         this.report = release.report();
@@ -74,6 +75,7 @@ final class MeaningChanges {
         this.before = ReleaseFacts.in(stored);
         this.after = ReleaseFacts.of(release.machine(), codec);
         this.retired = UnreadableValues.retiredReplies(stored, codec);
+        this.misread = DeclaredSchema.editedMigrations(stored, codec);
         this.answers = release.machine().commands().stream()
                 .map(TypeFactory.defaultInstance()::constructType)
                 .flatMap(command -> Stream.of(Command.class, Rejects.class)
@@ -208,16 +210,25 @@ final class MeaningChanges {
         if (stored == null || !(codec instanceof GroupCodec own)) {
             return;
         }
-        own.migrationSamples()
-                .changesSince(before)
-                .forEach(change -> report.add(change.keepsVersion() ? BREAKING : STEP, change.text()));
-        Set<String> unsampled = new TreeSet<>(stored.migrations().keySet());
-        before.about(Topic.MIGRATION).keySet().forEach(name -> unsampled.remove(name.split(" ", -1)[0]));
-        if (!unsampled.isEmpty()) {
-            report.skipped("The backup records no samples for the migration of "
-                    + Printable.of(String.join(", ", unsampled), 300)
+        own.migrationSamples().changesSince(before).stream()
+                .filter(change -> !change.isMistake())
+                .forEach(change -> report.add(STEP, change.text()));
+        Set<String> uncompared =
+                own.migrationSamples().uncompared(before, stored.migrations().keySet());
+        if (!uncompared.isEmpty()) {
+            report.skipped("No samples could be compared for the migration of "
+                    + Printable.of(String.join(", ", uncompared), 300)
                     + ". Make sure that this release reads the earlier versions as before.");
         }
+    }
+
+    /** Takes a stored value. An edited migration matters only if it runs for one. */
+    void addValue(Encoded value, String key) {
+        misread.forEach((problem, affects) -> {
+            if (affects.test(value)) {
+                report.count(BREAKING, problem, "Key " + Printable.quoted(key) + ".");
+            }
+        });
     }
 
     private void comparePartitions() {

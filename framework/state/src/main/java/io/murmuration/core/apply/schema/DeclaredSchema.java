@@ -1,6 +1,7 @@
 package io.murmuration.core.apply.schema;
 
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Kinds;
@@ -17,8 +18,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Describes a release of a machine of entities. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
@@ -91,6 +94,15 @@ public final class DeclaredSchema {
     static boolean differInFacts(StoredSchema one, StoredSchema other) {
         TypeFingerprint facts = one.history().adopted().get(FACTS);
         return facts != null && !facts.equals(other.history().adopted().getOrDefault(FACTS, facts));
+    }
+
+    /** The {@linkplain Codec#editedMigrations mistakes} that the recorded {@link #FACTS} show in a release. */
+    public static Map<String, Predicate<Encoded>> editedMigrations(@Nullable StoredSchema stored, Codec codec) {
+        TypeFingerprint facts =
+                stored == null ? null : stored.history().adopted().get(FACTS);
+        return facts == null || facts.shape().equals(codec.releaseFacts())
+                ? Map.of()
+                : codec.editedMigrations(facts.shape());
     }
 
     /** The classes of the JDK that are stored on their own, which no shape shows. */

@@ -22,7 +22,6 @@ import io.murmuration.machine.internal.SchemaChange.Step;
 import io.murmuration.machine.internal.SchemaCheck;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
-import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
@@ -244,13 +243,13 @@ public final class ReplicaSchema {
         }
     }
 
+    /** An edited migration matters only if it runs for a stored value. */
     private List<String> editedMigrations() {
         StoredSchema stored = codec.migrationVersions().isEmpty() ? null : StoredSchema.read(store.table());
-        TypeFingerprint facts =
-                stored == null ? null : stored.history().adopted().get(DeclaredSchema.FACTS);
-        return facts == null || facts.shape().equals(codec.releaseFacts())
-                ? List.of()
-                : codec.editedMigrations(facts.shape());
+        return DeclaredSchema.editedMigrations(stored, codec).entrySet().stream()
+                .filter(edit -> StoredValues.anyMatch(store.table(), edit.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** The differences that explain why this release fails at an entry, although they concern no data before it. */
