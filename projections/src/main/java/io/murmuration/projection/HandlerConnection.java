@@ -27,14 +27,25 @@ final class HandlerConnection {
             "executeLargeUpdate",
             "addBatch");
 
-    final Connection proxy;
+    private final Connection connection;
     private final boolean postgres;
+    private Connection proxy;
     private @Nullable SQLException lastFailure;
     private @Nullable SQLException refusedSql;
 
     HandlerConnection(Connection connection, boolean postgres) {
+        this.connection = connection;
         this.postgres = postgres;
         this.proxy = (Connection) guard(connection, Connection.class);
+    }
+
+    Connection proxy() {
+        return proxy;
+    }
+
+    /** Makes it look like another connection, so that a handler which prepares each one only once does so again. */
+    void renew() {
+        proxy = (Connection) guard(connection, Connection.class);
     }
 
     /** The database's last error, which a handler may have caught. */

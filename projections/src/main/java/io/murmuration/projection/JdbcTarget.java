@@ -73,7 +73,15 @@ final class JdbcTarget<E> implements Target<E> {
     /** After a deadlock or serialization failure, the batches of the shards would conflict again and again. */
     private boolean takesTurns;
 
+    /** Whether a handler has left another schema or role. Each call then begins with those of the connection. */
+    private boolean switchesSession;
+
     private boolean partial;
+
+    /** Rolls back a batch in which a call may have inherited the schema or role of an earlier one. */
+    private static final class SessionSwitched extends Exception {
+        private static final long serialVersionUID = 1;
+    }
 
     JdbcTarget(DataSource database, String service, String name, int shard, Handlers<E> handlers) {
         this.database = database;
@@ -149,19 +157,26 @@ final class JdbcTarget<E> implements Target<E> {
             transact(NETWORK_MILLIS, connection -> SupersededOffsets.markAll(connection, service, name, layout));
         }
         String mark = PARTIAL + from;
-        transact(resets ? RESET_MILLIS : NETWORK_MILLIS, connection -> {
+        Work batch = connection -> {
             // A reset also discards the part of a batch.
             if (!move(connection, from, mark) && !(reset != null && move(connection, mark, mark))) {
                 throw unexpected(stored(connection, shard), from);
             }
             PostgresSession session = isPostgres(connection) ? PostgresSession.of(connection) : null;
             HandlerConnection lent = new HandlerConnection(connection, session != null);
+            // It costs a statement for each item. A failure may hide the switch that has caused it.
+            boolean isolates = switchesSession || handlerFailure != null;
             try {
                 handlerFailure = null;
-                handle(lent.proxy, reset, items);
+                handle(connection, lent, isolates ? session : null, reset, items);
                 lent.requireNoRefusedSql();
                 // These throw after an error that a handler has caught, whereas PostgreSQL's commit would succeed.
-                if (session != null) {
+                if (session != null && !session.equals(PostgresSession.of(connection))) {
+                    switchesSession = true;
+                    if (!isolates) {
+                        throw new SessionSwitched();
+                    }
+                    execute(connection, "SET CONSTRAINTS ALL IMMEDIATE"); // Deferred triggers need the handler's.
                     session.restore(connection);
                 }
                 if (!move(connection, mark, to)) {
@@ -171,20 +186,35 @@ final class JdbcTarget<E> implements Target<E> {
                 handlerFailure = failure;
                 throw failure;
             }
-        });
+        };
+        int timeoutMillis = resets ? RESET_MILLIS : NETWORK_MILLIS;
+        try {
+            transact(timeoutMillis, batch);
+        } catch (SessionSwitched _) {
+            transact(timeoutMillis, batch);
+        }
     }
 
-    private void handle(Connection connection, @Nullable Handler<Integer> reset, List<Feed.Item<E>> items)
+    private void handle(
+            Connection connection,
+            HandlerConnection lent,
+            @Nullable PostgresSession forEachItem,
+            @Nullable Handler<Integer> reset,
+            List<Feed.Item<E>> items)
             throws Exception {
         if (reset != null) {
-            reset.handle(connection, shard);
+            reset.handle(lent.proxy(), shard);
         }
         for (Feed.Item<E> item : items) {
+            if (forEachItem != null && forEachItem.restore(connection)) {
+                switchesSession = true;
+                lent.renew();
+            }
             refused = item;
             if (item instanceof Feed.Event<E> event) {
-                handlers.event().handle(connection, event);
+                handlers.event().handle(lent.proxy(), event);
             } else if (item instanceof Feed.State<E> state) {
-                handlers.state().handle(connection, state);
+                handlers.state().handle(lent.proxy(), state);
             }
         }
         refused = null;

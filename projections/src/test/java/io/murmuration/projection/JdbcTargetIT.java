@@ -18,7 +18,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -171,6 +173,61 @@ final class JdbcTargetIT {
 
         assertThat(target.open()).isEqualTo("first");
         assertThat(copied()).containsExactly(1);
+    }
+
+    @Test
+    void theSchemaOfOneEventNeverTakesTheRowsOfTheNext() throws Exception {
+        sql("DROP SCHEMA IF EXISTS tenant CASCADE; CREATE SCHEMA tenant; CREATE TABLE tenant.copied (n int)");
+        Target<Integer> target = open(
+                (connection, n) -> {
+                    if (n % 2 == 1) {
+                        connection.setSchema("tenant");
+                    }
+                    COPY.handle(connection, n);
+                },
+                null);
+
+        target.write("", "first", false, events(4));
+        target.write("first", "second", false, events(2));
+
+        assertThat(copied()).containsExactly(2, 2, 4);
+        assertThat(sql("SELECT n FROM tenant.copied ORDER BY n")).containsExactly(1, 1, 3);
+    }
+
+    @Test
+    void theRoleOfOneEventDoesNotFailTheNextForGood() throws Exception {
+        Target<Integer> target = open(
+                (connection, n) -> run(connection, "INSERT INTO copied VALUES (" + n + "); SET ROLE pg_monitor"), null);
+
+        assertThat(catchThrowable(() -> target.write("", "first", false, events(2))))
+                .hasMessageContaining("permission denied");
+        target.write("", "first", false, events(2));
+
+        assertThat(copied()).containsExactly(1, 2);
+    }
+
+    @Test
+    void aSchemaThatIsSetOncePerConnectionHoldsForEachEventAndForDeferredTriggers() throws Exception {
+        sql("""
+                DROP SCHEMA IF EXISTS tenant CASCADE; CREATE SCHEMA tenant;
+                CREATE TABLE tenant.copied (n int); CREATE TABLE tenant.source (n int);
+                CREATE FUNCTION tenant.copy() RETURNS trigger LANGUAGE plpgsql
+                  AS 'BEGIN INSERT INTO copied VALUES (NEW.n); RETURN NULL; END';
+                CREATE CONSTRAINT TRIGGER copy AFTER INSERT ON tenant.source INITIALLY DEFERRED
+                  FOR EACH ROW EXECUTE FUNCTION tenant.copy()""");
+        Set<Connection> prepared = new HashSet<>();
+        Target<Integer> target = open(
+                (connection, n) -> {
+                    if (prepared.add(connection)) {
+                        run(connection, "SET LOCAL search_path = tenant, public");
+                    }
+                    run(connection, "INSERT INTO source VALUES (" + n + ")");
+                },
+                null);
+
+        target.write("", "first", false, events(2));
+
+        assertThat(sql("SELECT n FROM tenant.copied ORDER BY n")).containsExactly(1, 2);
     }
 
     @ParameterizedTest
