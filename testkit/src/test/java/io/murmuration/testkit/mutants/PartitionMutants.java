@@ -45,6 +45,10 @@ final class PartitionMutants {
                         .patch("core/apply/leader/PartitionShares.java", "Math.sqrt(rank)", "1")
                         .caughtByUnitTest("io.murmuration.testkit.sim.node.BacklogBoundTest"
                                 + "#tenantsThatEachTakeAllTheyCanStayWithinTheLimit"),
+                Mutant.of("reserve goes by rank alone", SOURCE, "a healthy tenant is refused while it is empty")
+                        .patch("core/apply/leader/PartitionShares.java", "OPEN_PART = 0.15", "OPEN_PART = 0")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.node.BacklogBoundTest"
+                                + "#tenantsThatFillTheBacklogTogetherLeaveAnotherAboutAsMuchAsEachOfThemHolds"),
                 Mutant.of("each delivery retries refused timers", SOURCE, "the leader fills its log")
                         .patch("core/apply/leader/ResumeSchedule.java", " && !isSearchPaused()", "")
                         .caughtByUnitTest(

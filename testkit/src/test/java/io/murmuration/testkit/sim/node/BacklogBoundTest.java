@@ -87,6 +87,15 @@ final class BacklogBoundTest {
     }
 
     @Test
+    void tenantsThatFillTheBacklogTogetherLeaveAnotherAboutAsMuchAsEachOfThemHolds() {
+        LoneLeader leader = leader(4_000, 1 << 30);
+        IntStream.range(0, 1_000).forEach(n -> admits(leader, send("loud" + n % 50, 4, 0)));
+
+        assertThat(leader.view().effects()).isBetween(2_000, 2_300);
+        assertThat(admits(leader, send("quiet", 30, 0))).isTrue();
+    }
+
+    @Test
     void tenantsWithLargeEffectsStayWithinTheLimitInBytes() {
         LoneLeader leader = leader(100_000, 400_000);
         for (int n = 0; n < 40; n++) {

@@ -36,8 +36,11 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class PartitionShares {
-    /** A partition may set work aside in the reserve while it holds less than this part of what is left. */
+    /** A partition may use a reserve while it holds less than this part of what is left. */
     private static final int PARTS = 8;
+
+    /** The part of the backlog's reserve that is open to a partition of any rank. */
+    private static final double OPEN_PART = 0.15;
 
     /** What a partition may hold, however many others there are, until the backlog has reached its limits. */
     private static final QueueSize TINY = new QueueSize(1, 1 << 10);
@@ -163,8 +166,9 @@ final class PartitionShares {
 
     /**
      * The rule of the reserve, for effects or for bytes. The largest partition gets none of it, and that of rank n 1/(2
-     * n^1.5). All these parts add up to 81%, and the rest is for tiny partitions. How much a larger partition holds
-     * does not matter, because results and sent commands can take it to any size.
+     * n^1.5). All these parts add up to 81%. How much a larger partition holds does not matter, because results and
+     * sent commands can take it to any size. Many partitions that fill the backlog together give each other a low rank,
+     * although the reserve is unused, so its first part is open to all that hold little. The rest is for tiny ones.
      *
      * @param levelled the total if no partition held more than {@code next}
      * @param next what the partition holds with what is {@code added}
@@ -173,6 +177,7 @@ final class PartitionShares {
         double reserve = limit / 2.0;
         double rank = Math.max(2, (double) (levelled + added) / next);
         return total + added < 0.9 * reserve // The other limit is the one that is reached.
+                || PARTS * next <= (1 + OPEN_PART) * reserve - total
                 || next <= reserve / (2 * rank * Math.sqrt(rank))
                 || (next <= tiny && total + added <= limit);
     }
