@@ -1,8 +1,10 @@
 package io.murmuration.core.model.flow;
 
 /**
- * Ranks requests by their timeouts, and decides which rank a queue serves next. Requests that cannot wait go first. The
- * other ranks share every fourth turn, so they advance even if the first alone is an overload. Not thread-safe.
+ * Ranks requests by their timeouts, and decides which rank a queue serves next. Requests that cannot wait go first, but
+ * all ranks advance even if the first alone is an overload. The highest has every fourth turn to itself. It is usually
+ * that of the default timeout, whose share must not depend on how many shorter ones other callers choose. Not
+ * thread-safe.
  */
 public final class Patience {
     /** Ranks run from 0 to one less than this. */
@@ -12,6 +14,9 @@ public final class Patience {
     private static final int FIRST_RANK_BITS = 26;
 
     private static final int PASSED_OVER_MAX = 3;
+
+    /** Of the turns in which the highest rank is passed over, this one rotates among the others. */
+    private static final int ROTATING_TURN = 2;
 
     private int passedOver;
     private int lastFavored;
@@ -29,11 +34,19 @@ public final class Patience {
 
     /** Which of these waiting ranks begins the next turn. The others follow it in ascending order. */
     public int next(int ranks) {
-        int others = ranks & (ranks - 1);
-        if (others == 0 || passedOver++ < PASSED_OVER_MAX) {
+        if (Integer.bitCount(ranks) < 2) {
             return Integer.numberOfTrailingZeros(ranks);
         }
+        if (passedOver++ < PASSED_OVER_MAX) {
+            return passedOver == ROTATING_TURN
+                    ? rotate(ranks - Integer.highestOneBit(ranks))
+                    : Integer.numberOfTrailingZeros(ranks);
+        }
         passedOver = 0;
+        return highest(ranks);
+    }
+
+    private int rotate(int others) {
         int later = others & (-2 << lastFavored);
         lastFavored = Integer.numberOfTrailingZeros(later == 0 ? others : later);
         return lastFavored;
