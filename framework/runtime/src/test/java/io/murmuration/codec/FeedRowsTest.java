@@ -158,6 +158,30 @@ final class FeedRowsTest {
     }
 
     @Test
+    void consumersGetAMinuteForAnEntryThatExceedsTheLimitOfTheHeap() {
+        FeedRows heap = new FeedRows(
+                new FeedTable(store),
+                Entities.startingFrom(new Note(""), Write.class, Write::key)
+                        .on(Write.class, (note, write, meta) -> Applied.of(note))
+                        .publishing(Note.class, Duration.ofDays(7), 1 << 30)
+                        .build()
+                        .options()
+                        .publishing());
+        heap.limitHeap(8_000);
+        for (int entry = 1; entry <= 3; entry++) {
+            for (int event = 0; event < (entry == 2 ? 500 : 1); event++) {
+                heap.publish("k", VALUE, at(entry), rulesOf(8));
+            }
+            heap.trim(entry, 3);
+        }
+        heap.trim(4, 59_000);
+        assertThat(heap.count()).isEqualTo(502);
+
+        heap.trim(5, 61_000);
+        assertThat(heap.count()).isOne();
+    }
+
+    @Test
     void theSizeLimitDropsWholeEntriesAndNoMoreThanItMust() {
         for (int entry = 1; entry <= 100; entry++) {
             for (int event = 0; event < 7; event++) {

@@ -30,6 +30,11 @@ public final class FeedRows {
     /** Every snapshot of a table in the heap rewrites its events. */
     private static final long HEAP_BYTES_MAX = 64 << 20;
 
+    /**
+     * For this long, the events of one large entry come on top of the heap's limit, so that consumers can read them.
+     */
+    private static final long LARGE_ENTRY_MILLIS = 60_000;
+
     /** One entry drops this much more than it has published, so that it takes a bounded time. */
     private static final long TRIM_BYTES = 256 << 10;
 
@@ -63,6 +68,11 @@ public final class FeedRows {
     private long latestIndex;
 
     private long latestPosition;
+
+    /** The size of the largest recent entry that takes over a quarter of the heap's limit, and until when it counts. */
+    private long largeBytes;
+
+    private long largeUntilMillis;
 
     private boolean droppedEarly;
 
@@ -210,8 +220,20 @@ public final class FeedRows {
 
     /** The declared size, or less in the heap. */
     public long bytesMax() {
+        return bytesMaxWith(0);
+    }
+
+    private long bytesMaxAt(long elapsedMillis) {
+        return bytesMaxWith(largeBytesAt(elapsedMillis));
+    }
+
+    private long largeBytesAt(long elapsedMillis) {
+        return elapsedMillis < largeUntilMillis ? largeBytes : 0;
+    }
+
+    private long bytesMaxWith(long extraInHeap) {
         return table.current().backing() == null
-                ? Math.min(declaredBytes, Math.max(1, Math.min(snapshotBytesMax, heapBytesMax)))
+                ? Math.min(declaredBytes, Math.max(1, Math.min(snapshotBytesMax, heapBytesMax + extraInHeap)))
                 : declaredBytes;
     }
 
@@ -237,13 +259,17 @@ public final class FeedRows {
         table.replace(FeedTable.event(end.count()), 0, stored, meta.index());
         end = next;
         endPosition += sizeOf(stored);
+        if (endPosition - latestPosition > heapBytesMax / 4) {
+            largeBytes = Math.max(largeBytesAt(elapsed), endPosition - latestPosition);
+            largeUntilMillis = elapsed + LARGE_ENTRY_MILLIS;
+        }
     }
 
     /** Whether the next entry will drop events. */
     public boolean isOverdue(long elapsedMillis) {
         return count() > 0
                 && (!suspended || exceeds(Math.min(snapshotBytesMax, heapBytesMax)))
-                && (exceeds(bytesMax())
+                && (exceeds(bytesMaxAt(elapsedMillis))
                         || elapsedMillis - firstMillis > millisMax + Math.min(BATCH_MILLIS_MAX, millisMax / BATCHES));
     }
 
@@ -261,8 +287,9 @@ public final class FeedRows {
         if (!isOverdue(elapsedMillis)) {
             return;
         }
-        long bytes = bytesMax() - (exceeds(bytesMax()) ? Math.min(TRIM_BYTES / 4, bytesMax() / BATCHES) : 0);
-        droppedEarly |= exceeds(bytesMax()) && bytesMax() < declaredBytes;
+        long limit = bytesMaxAt(elapsedMillis);
+        long bytes = limit - (exceeds(limit) ? Math.min(TRIM_BYTES / 4, bytesMax() / BATCHES) : 0);
+        droppedEarly |= exceeds(limit) && limit < declaredBytes;
         long until = firstPosition + TRIM_BYTES + (index == latestIndex ? endPosition - latestPosition : 0);
         EventRow[] previous = {eventAfter(first.count())};
         long from = firstPosition;
