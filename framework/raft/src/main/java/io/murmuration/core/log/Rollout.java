@@ -53,6 +53,7 @@ final class Rollout {
     void announced(Peer from, CapabilityAnnouncement announcement) {
         if (releases.announced(from, announcement)) {
             heldSince = Deadline.NEVER;
+            agreedBy = null;
         }
     }
 

@@ -417,6 +417,23 @@ final class BadReleaseTest {
         assertThat(recordedFacts()).isEqualTo("second");
     }
 
+    @Test
+    void theFirstFactsAreRecordedOnceTheLastVoterHasThem() {
+        Release next = release("Count", "Tick");
+        begin(GOOD, next);
+        group.codes.put(GOOD, new Code("1", "old", ""));
+        group.codes.put(next, new Code("2", "new", ""));
+        deploy(GOOD, third);
+        deploy(next, first, second);
+        assertThat(group.transferTo(first).failure).isNull();
+        add("a");
+
+        deploy(next, third);
+        add("a");
+
+        assertThat(recordedFacts()).isEqualTo("new");
+    }
+
     private String recordedFacts() {
         return StoredSchema.read(group.leader().machine().appliedState().table())
                 .history()
