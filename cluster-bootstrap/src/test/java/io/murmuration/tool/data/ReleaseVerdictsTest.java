@@ -41,11 +41,14 @@ import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -124,6 +127,49 @@ final class ReleaseVerdictsTest extends DataFiles {
         assertLines(
                 checkWithClock(new Rounding.Clock(0)),
                 "needs a step: This release reads values of the kind clocks as other values.*loses alarms = 1");
+    }
+
+    record Route(List<String> stops, Set<String> tags) {}
+
+    interface Sorting {
+        record Route(List<String> stops, Set<String> tags) {
+            public Route {
+                stops = stops.stream().sorted().toList();
+            }
+        }
+    }
+
+    interface SortingTags {
+        record Route(List<String> stops, Set<String> tags) {
+            public Route {
+                tags = new TreeSet<>(tags);
+            }
+        }
+    }
+
+    private <R> ReleaseReport checkWithRoute(R initial, Path backup) throws IOException {
+        var routes = Entities.startingFrom(initial, Wind.class, Wind::clock)
+                .on(Wind.class, (route, wind, meta) -> Applied.of(route, 0L));
+        try (Application next = Diaries.start(withClocks(routes), next(), alias(initial.getClass(), Route.class))) {
+            return check(next, backup);
+        }
+    }
+
+    @Test
+    void reportsAConstructorThatReordersAListButNotASet() throws IOException {
+        List<String> stops = List.of("Ulm", "Bonn");
+        var routes = Entities.startingFrom(new Route(List.of(), Set.of()), Wind.class, Wind::clock)
+                .on(Wind.class, (route, wind, meta) -> Applied.of(new Route(stops, new LinkedHashSet<>(stops)), 0L));
+        try (Application before = Diaries.start(withClocks(routes))) {
+            Path backup = filled(before, 0, 8).backUp(next());
+
+            assertThat(checkWithRoute(new SortingTags.Route(List.of(), Set.of()), backup)
+                            .lines())
+                    .noneMatch(line -> line.toString().contains("as other values"));
+            assertLines(
+                    checkWithRoute(new Sorting.Route(List.of(), Set.of()), backup),
+                    "needs a step: This release reads .* as other values.*stops = Ulm at index 0");
+        }
     }
 
     static class Tripled extends JacksonMigration {
