@@ -140,8 +140,9 @@ public record Applied<S, R>(
      * Like {@link #schedule}, for a wall-clock time. The command's {@link Meta#clock} is at least that time. Unlike a
      * delay, it is not postponed by an outage.
      *
-     * <p>While the earliest such timer is more than seven days late, the clock may be wrong, so none fires until an
-     * operator runs {@code murmuration release}. Below feature level 8, the time is stored as a delay.
+     * <p>If such a timer is more than seven days late, the clock may be wrong, so it waits until an operator runs
+     * {@code murmuration release}, or a later one of its entity is due. Below feature level 8, the time is stored as a
+     * delay.
      *
      * @param key identifies the timer, as for {@link #schedule}
      * @param at the time, rounded up to milliseconds; one that has passed means as soon as possible

@@ -33,6 +33,10 @@ final class ManagedMutants {
                         .patch("core/apply/rows/TimerList.java", "head.dueMillis() >= millis) {", "millis >= 0) {")
                         .caughtByUnitTest(
                                 "io.murmuration.core.apply.rows.ManagedRowsTest#timersOnTheClockAreFoundFromAnyTime"),
+                Mutant.of("a timer overtakes a late one", "timers", "a membership starts after its end")
+                        .patch(TABLES, "ofEntities.firstOnClockBeside(next)", "next")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.scenario.LateTimersTest"
+                                + "#aLateTimerFiresBeforeALaterOneOfItsEntityAndHoldsUpNoOther"),
                 Mutant.of("a leader trusts its own clock", "timers", "one wrong clock fires deadlines early")
                         .patch("core/model/time/PeerClocks.java", "<= TOLERANCE_MILLIS ? own", ">= 0 ? own")
                         .caughtByUnitTest(

@@ -26,7 +26,7 @@ final class PeerClocksTest {
         List<Peer> voters = Stream.of("n1", "n2", "n3")
                 .map(node -> new Peer(node, new UUID(0, 1)))
                 .toList();
-        clocks.applied("shop", logged);
+        clocks.applied("shop", logged, now);
         return clocks.agreed("shop", Members.voting(voters), "n1", own, now);
     }
 

@@ -158,7 +158,7 @@ final class LeaderTasksDriver implements LeaderPort {
         long logged = core.time().clockMillis();
         if (Math.abs(logged - sharedMillis) > PeerClocks.TOLERANCE_MILLIS) {
             sharedMillis = logged;
-            host.clocks().applied(replica.group(), logged);
+            host.clocks().applied(replica.group(), logged, host.nanos());
         }
         if (tasks.isNeeded()) {
             tasks.step(host.nanos(), agreedMillis());

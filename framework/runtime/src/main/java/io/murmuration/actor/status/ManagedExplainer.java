@@ -347,7 +347,8 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
     }
 
     private String tooLate() {
-        return "Timers whose wall-clock time is over seven days past do not fire. The earliest is late by "
+        return "Timers whose wall-clock time is over seven days past do not fire, and may hold up later ones."
+                + " The earliest is late by "
                 + days(view.overdueMillis())
                 + ". The time on the leader, " + leader + ", is "
                 + Instant.ofEpochMilli(view.clocks().tooLateAtMillis()).truncatedTo(ChronoUnit.SECONDS)

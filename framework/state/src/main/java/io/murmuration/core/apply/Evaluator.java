@@ -120,7 +120,7 @@ public final class Evaluator<S> {
         ReplyEncoder.CommandResult outcome;
         try {
             actions = ManagedTables.prepare(
-                    state.managed().timed(result.actions(), next.time(), state.rules()),
+                    state.managed().timed(result.actions(), next, state.rules()),
                     emitters,
                     codec,
                     chain,

@@ -142,6 +142,21 @@ public final class ManagedTables {
         return hold.releasesLateTimers() ? 0 : Math.max(0, clockMillis - LogTime.LATE_MILLIS_MAX);
     }
 
+    /**
+     * The timer with a wall-clock time that an entry fires at this time, or null. None overtakes a late one of its own
+     * entity, which fires first instead. If the entity's timers cannot be found, as in a plain state, all of them wait.
+     */
+    public ManagedState.@Nullable Timer dueOnClock(long clockMillis) {
+        ManagedState.Timer next = timers.firstOnClock(firesFromMillis(clockMillis));
+        if (next == null || next.dueMillis() > clockMillis) {
+            return null;
+        }
+        if (hold.releasesLateTimers() || !hasImplausibleTimer(clockMillis)) {
+            return next;
+        }
+        return timers instanceof RowTimers ofEntities ? ofEntities.firstOnClockBeside(next) : null;
+    }
+
     /** A release lasts only until the late timers are gone, so it excuses no later jump of the clock. */
     void endLateRelease(long clockMillis) {
         if (hold.releasesLateTimers() && !hasImplausibleTimer(clockMillis)) {
@@ -151,15 +166,20 @@ public final class ManagedTables {
 
     /**
      * Gives each timer with a wall-clock time its delay from now. Below feature level 8, it has only that delay. So has
-     * one that is due, unless it is implausibly late while the clock is in doubt.
+     * one that is due, so that it cannot jump the queue, with two exceptions. It keeps its place if it follows the
+     * timer that has scheduled it, as without an outage. It waits if it is implausibly late while the clock is in
+     * doubt.
      */
-    List<Action> timed(List<Action> actions, LogTime now, LevelRules rules) {
+    List<Action> timed(List<Action> actions, PreparedEntry entry, LevelRules rules) {
+        LogTime now = entry.time();
+        ManagedState.Timer fired = entry.timer();
+        long reached = fired != null && fired.isOnClock() ? fired.dueMillis() : now.clockMillis();
         List<Action> timed = null;
         for (int at = 0; at < actions.size(); at++) {
             if (actions.get(at) instanceof Action.Schedule timer && timer.at() != null) {
                 long delay = timer.at().toEpochMilli() - now.clockMillis();
-                boolean waits =
-                        delay > 0 || (-delay > LogTime.LATE_MILLIS_MAX && hasImplausibleTimer(now.clockMillis()));
+                boolean waits = timer.at().toEpochMilli() > reached
+                        || (-delay > LogTime.LATE_MILLIS_MAX && hasImplausibleTimer(now.clockMillis()));
                 Instant kept = rules.timesByClock() && waits ? timer.at() : null;
                 timed = timed == null ? new ArrayList<>(actions) : timed;
                 timed.set(at, new Action.Schedule(timer.key(), Duration.ofMillis(delay), timer.command(), kept));

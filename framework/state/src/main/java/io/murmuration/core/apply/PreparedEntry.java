@@ -89,7 +89,7 @@ public record PreparedEntry(
         if (!(payload instanceof Payload.Resume resume)) {
             timer = payload instanceof Payload.Tick ? timers.first() : null;
         } else if (resume.isOnClock()) {
-            timer = timers.firstOnClock(managed.firesFromMillis(now.clockMillis()));
+            return managed.dueOnClock(now.clockMillis());
         } else {
             return timers.firstIn(resume.queue());
         }

@@ -9,6 +9,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Action;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,17 +59,42 @@ final class ClockTimersTest {
     }
 
     @Test
-    void aLateTimerHoldsUpNoOther() {
+    void noWallClockTimerOfAPlainStateOvertakesALateOne() {
         leader.submit(group.proposed("set", at(DAY, "late"), at(29 * DAY, "recent"), at(30 * DAY + HOUR, "next")));
         restartAt(30 * DAY);
 
-        leader.submit(group.proposed("book", at(30 * DAY + 60_000, "soon"), at(30 * DAY - 1, "past")));
-        leader.after(59_999);
-        assertThat(group.machine.state()).containsExactly("set", "recent", "book", "past");
-        leader.after(HOUR);
-
-        assertThat(group.machine.state()).containsExactly("set", "recent", "book", "past", "soon", "next");
+        leader.submit(group.proposed("book", timer("delay", 10, "delay")));
+        leader.after(10);
+        int before = group.log.size();
+        leader.after(2 * HOUR);
+        assertThat(group.log).hasSize(before);
         assertThat(leader.view().clocks().tooLateAtMillis()).isEqualTo(group.millis);
+        leader.intervene(SystemCommand.Kind.RELEASE, "timers");
+
+        assertThat(group.machine.state()).containsExactly("set", "book", "delay", "late", "recent", "next");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 30})
+    void aRecurringJobMakesUpItsRunsBeforeALaterTimerFires(int days) {
+        group.script.put("first", List.of(at(2 * DAY, "second")));
+        group.script.put("second", List.of(at(4 * DAY, "third")));
+        leader.submit(group.proposed("set", at(DAY, "first"), at(3 * DAY, "end")));
+
+        restartAt(days * DAY);
+        leader.intervene(SystemCommand.Kind.RELEASE, "timers");
+
+        assertThat(group.machine.state()).containsExactly("set", "first", "second", "end", "third");
+    }
+
+    @Test
+    void aTimerThatRepeatsItsOwnTimeStarvesNoOther() {
+        group.script.put("first", List.of(at(DAY, "again")));
+        leader.submit(group.proposed("set", at(DAY, "first"), at(2 * DAY, "other")));
+
+        restartAt(3 * DAY);
+
+        assertThat(group.machine.state()).containsExactly("set", "first", "other", "again");
     }
 
     @Test

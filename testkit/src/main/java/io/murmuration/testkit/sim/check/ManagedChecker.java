@@ -236,11 +236,13 @@ public final class ManagedChecker {
         return timer == null ? Long.MAX_VALUE : timer.dueMillis();
     }
 
-    /** The same for the timers with a wall-clock time that are not implausibly late, in milliseconds since 1970. */
+    /** The same for the timers with a wall-clock time that wait for no operator, in milliseconds since 1970. */
     public long nextDueOnClock(SimNode node, long clockMillis) {
-        ManagedModel.Timer timer =
-                Objects.requireNonNull(logOf(node)).model.nextOnClock(clockMillis - LogTime.LATE_MILLIS_MAX);
-        return timer == null ? Long.MAX_VALUE : timer.dueMillis();
+        ManagedModel model = Objects.requireNonNull(logOf(node)).model;
+        ManagedModel.Timer timer = model.nextOnClock(clockMillis - LogTime.LATE_MILLIS_MAX);
+        return timer != null && (group.hasEntities() || timer.equals(model.nextTimer(ManagedModel.CLOCK)))
+                ? timer.dueMillis()
+                : Long.MAX_VALUE;
     }
 
     /** Counts the timers that are set aside, with or without those whose folds have failed. */

@@ -35,6 +35,7 @@ import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.StoredRelations;
+import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.check.ManagedModel.Effect;
 import io.murmuration.testkit.sim.check.ManagedModel.Timer;
@@ -93,6 +94,9 @@ final class ManagedLog {
 
     /** By queue, from when the leader may again try a timer whose cause has not ended. */
     private final Map<String, Long> nextProbes = new HashMap<>();
+
+    /** The time of the wall-clock timer that the entry fires, or else its own. */
+    private long reachedMillis;
 
     private boolean doubtsClock;
     private Object state;
@@ -228,6 +232,7 @@ final class ManagedLog {
 
     private void advanceTo(long millis) {
         time = time.at(millis);
+        reachedMillis = time.clockMillis();
         doubtsClock = hasImplausibleTimer();
         model.expireKeys(time.elapsedMillis());
     }
@@ -417,7 +422,14 @@ final class ManagedLog {
     private @Nullable Timer dueOnClock() {
         boolean released = (model.held & StoredHold.RELEASES_LATE_TIMERS) != 0;
         Timer timer = model.nextOnClock(released ? 0 : time.clockMillis() - LATE_MILLIS_MAX);
-        return timer == null || timer.dueMillis() > time.clockMillis() ? null : timer;
+        if (timer == null || timer.dueMillis() > time.clockMillis()) {
+            return null;
+        }
+        if (released || !doubtsClock) {
+            return timer;
+        }
+        TimerKey key = group.hasEntities() ? TimerKey.of(timer.key()) : null;
+        return key == null ? null : model.nextOnClock(TimerKey.prefix(key.kind(), key.entity()));
     }
 
     private void park(Timer timer, @Nullable String waitsFor) {
@@ -549,6 +561,7 @@ final class ManagedLog {
                     () -> due + " fired at " + entry.id() + ", before an earlier timer that waits for its effect key.");
         }
         model.cancel(due.key());
+        reachedMillis = ManagedModel.CLOCK.equals(due.waitsFor()) ? due.dueMillis() : reachedMillis;
         if (aborted == null) {
             tally.count(Counted.TIMER);
         } else if (aborted.cause() == Cause.BACKLOG_FULL) {
@@ -649,7 +662,9 @@ final class ManagedLog {
                 ? Math.max(0, at.toEpochMilli() - time.clockMillis())
                 : timer.delay().toMillis() + (timer.delay().toNanosPart() % 1_000_000 == 0 ? 0 : 1);
         boolean waits = at != null && doubtsClock && time.clockMillis() - at.toEpochMilli() > LATE_MILLIS_MAX;
-        Timer pending = at == null || (millis == 0 && !waits) || featureLevel < FeatureLevel.BOUNDED_REPLIES
+        Timer pending = at == null
+                        || (at.toEpochMilli() <= reachedMillis && !waits)
+                        || featureLevel < FeatureLevel.BOUNDED_REPLIES
                 ? new Timer(timer.key(), time.elapsedMillis() + millis, timer.command())
                 : new Timer(timer.key(), at.toEpochMilli(), timer.command(), ManagedModel.CLOCK);
         model.schedule(pending);

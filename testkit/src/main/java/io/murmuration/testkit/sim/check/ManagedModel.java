@@ -152,6 +152,12 @@ final class ManagedModel {
         return earliest(timer -> CLOCK.equals(timer.waitsFor()) && timer.dueMillis() >= fromMillis);
     }
 
+    /** The first timer with a wall-clock time whose key has a prefix. */
+    @Nullable
+    Timer nextOnClock(String prefix) {
+        return earliest(timer -> CLOCK.equals(timer.waitsFor()) && timer.key().startsWith(prefix));
+    }
+
     /** Whether an earlier timer is parked for the effect key with this name. */
     boolean isBehind(Timer timer, String queue) {
         return !timer.equals(earliest(each -> each.equals(timer) || queue.equals(each.waitsFor())));

@@ -87,19 +87,33 @@ final class WrongClockTest {
         assertFiresOnTime();
     }
 
-    private void assertFiresOnTime() {
-        assertThat(group.ask(right, new SetFor(right.wallMillis() + 4_000)).failure)
-                .isNull();
-        group.pass(3_500);
-        assertThat(alarm()).isEqualTo(new Alarm(false));
+    @Test
+    void anIdleLeaderDoesNotFollowTheOnlyOtherVoterBack() {
+        right.host().crash(0);
+        group.pass(620_000);
+        wrong.clock().jump(-500_000);
+        group.pass(5_000);
 
-        group.pass(1_000);
-        assertThat(alarm()).isEqualTo(new Alarm(true));
-        assertThat(right.machine().time().millis()).isBetween(right.wallMillis() - 1_000, right.wallMillis());
+        assertFiresOnTime(leader);
     }
 
-    private Object alarm() {
-        return ((Entities<?>) right.machine().state())
+    private void assertFiresOnTime() {
+        assertFiresOnTime(right);
+    }
+
+    private void assertFiresOnTime(SimNode node) {
+        assertThat(group.ask(node, new SetFor(node.wallMillis() + 4_000)).failure)
+                .isNull();
+        group.pass(3_500);
+        assertThat(alarm(node)).isEqualTo(new Alarm(false));
+
+        group.pass(1_000);
+        assertThat(alarm(node)).isEqualTo(new Alarm(true));
+        assertThat(node.machine().time().millis()).isBetween(node.wallMillis() - 1_000, node.wallMillis());
+    }
+
+    private Object alarm(SimNode node) {
+        return ((Entities<?>) node.machine().state())
                 .find("alarm")
                 .map(Object.class::cast)
                 .orElse(new Alarm(false));

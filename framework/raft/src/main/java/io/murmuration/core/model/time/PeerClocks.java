@@ -24,8 +24,8 @@ public final class PeerClocks {
     /** Holds the nodes that this one has heard recently. */
     private final Map<String, Reading> readings = new HashMap<>();
 
-    /** The time of the last applied entry of each group that runs on this node. */
-    private final Map<String, Long> logged = new HashMap<>();
+    /** The time of the last applied entry of each group that runs on this node, which advances likewise. */
+    private final Map<String, Reading> logged = new HashMap<>();
 
     /** @param doubtedAt when the messages began to show an earlier time, or {@link Deadline#NEVER} */
     private record Reading(long millis, long readAt, long doubtedAt) {
@@ -58,8 +58,8 @@ public final class PeerClocks {
     }
 
     /** Takes the time of a group's last applied entry. */
-    public synchronized void applied(String group, long millis) {
-        logged.put(group, millis);
+    public synchronized void applied(String group, long millis, long now) {
+        logged.put(group, new Reading(millis, now, Deadline.NEVER));
     }
 
     public synchronized void stopped(String group) {
@@ -68,7 +68,7 @@ public final class PeerClocks {
 
     /**
      * Returns the median of this node's clock and those of the other voters, as far as it has heard them. Of two clocks
-     * in the middle, the one that is nearer to the group's last entry counts.
+     * in the middle, the one that is nearer to the group's last entry, plus the time since it was applied, counts.
      *
      * @param own this node's wall clock
      */
@@ -86,7 +86,8 @@ public final class PeerClocks {
         Arrays.sort(clocks, 0, count);
         long earlier = clocks[(count - 1) / 2];
         long later = clocks[count / 2];
-        long last = earlier == later ? 0 : logged.getOrDefault(group, 0L);
+        Reading entry = earlier == later ? null : logged.get(group);
+        long last = entry == null ? 0 : entry.millisAt(now);
         long median = later - last < last - earlier ? later : earlier;
         return Math.abs(median - own) <= TOLERANCE_MILLIS ? own : median;
     }

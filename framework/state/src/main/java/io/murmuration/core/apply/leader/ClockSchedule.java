@@ -39,11 +39,12 @@ public final class ClockSchedule {
         }
         long clock = state.time().at(millis).clockMillis();
         long from = tables.firesFromMillis(clock);
-        int wanted = tables.timers.dueOnClock(from, clock, WAVE_MAX);
+        int wanted = tables.dueOnClock(clock) == null ? 0 : tables.timers.dueOnClock(from, clock, WAVE_MAX);
         if (wanted == 0) {
             ManagedState.Timer next = tables.timers.firstOnClock(from);
             // The wall clock may be set meanwhile, which the monotonic one does not show.
-            long wait = next == null ? TickSchedule.IDLE_MILLIS : next.dueMillis() - millis;
+            long wait =
+                    next == null || next.dueMillis() <= clock ? TickSchedule.IDLE_MILLIS : next.dueMillis() - millis;
             wakeAt = Deadline.after(now, Math.min(wait, TickSchedule.IDLE_MILLIS) * 1_000_000);
         }
         requested += wanted;

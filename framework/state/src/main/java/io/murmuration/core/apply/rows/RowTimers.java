@@ -11,6 +11,7 @@ import io.murmuration.core.model.ManagedState.SetAside;
 import io.murmuration.core.model.ManagedState.Timer;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCounters;
+import io.murmuration.machine.internal.TimerKey;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * fire and starts another, so no entry rewrites an unbounded number of rows.
  */
 public final class RowTimers implements Timers {
+    /** How many timers of its entity are read to fire one while others are late. Replay depends on it. */
+    private static final int BESIDE_MAX = 256;
+
     private final ManagedRows rows;
     private final ParkedQueues queues;
     private final TimerList parked;
@@ -197,6 +201,19 @@ public final class RowTimers implements Timers {
     @Override
     public int dueOnClock(long fromMillis, long clockMillis, int countMax) {
         return onClock.dueFrom(fromMillis, clockMillis, countMax);
+    }
+
+    /** The earliest timer with a wall-clock time of the entity that has this one, or null if it has too many. */
+    public @Nullable Timer firstOnClockBeside(Timer timer) {
+        TimerKey key = TimerKey.of(timer.key());
+        if (key == null) {
+            return timer;
+        }
+        List<Timer> own = new ArrayList<>(List.of(timer));
+        String prefix = TimerKey.prefix(key.kind(), key.entity());
+        return scanPrefix(prefix, BESIDE_MAX, each -> own.add(each) && own.size() <= BESIDE_MAX + 1)
+                ? null
+                : own.stream().filter(Timer::isOnClock).min(FIRING_ORDER).orElseThrow();
     }
 
     /** Visits the timers that are due within a time, unless they are set aside. The visitor must change no timer. */
