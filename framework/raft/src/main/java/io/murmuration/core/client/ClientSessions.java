@@ -4,14 +4,18 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.flow.Patience;
 import io.murmuration.core.model.request.SystemCommand;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the session of each command. A session is served in order, so work that must get past a backlog needs another
  * one. Essential commands have their own. Callers share one until it has a backlog, and are then divided by their
- * {@link Patience}. Commands of one rank keep their order. Not thread-safe.
+ * {@link Patience}. They stay divided, because a change of session delays a command. Commands of one rank keep their
+ * order. Not thread-safe.
  */
 final class ClientSessions {
     /** Bounds the sessions of callers. Beyond it, ranks share one. */
@@ -80,16 +84,18 @@ final class ClientSessions {
     }
 
     private Lane laneOf(int rank, long now) {
-        Lane home = homes[rank];
-        if (home != null && home.session.open().holds(rank)) {
-            return accepts(home, rank, now) ? home : moveFrom(home, rank);
+        Lane home = Objects.requireNonNullElse(homes[rank], callers.getFirst());
+        if (accepts(home, rank, now)) {
+            return home;
         }
-        for (Lane lane : callers) {
-            if (accepts(lane, rank, now)) {
-                return lane;
-            }
+        if (callers.size() < CALLERS_MAX || home.session.open().holds(rank)) {
+            return moveFrom(home, rank);
         }
-        return callers.size() < CALLERS_MAX ? addLane() : callers.getFirst();
+        // Where no session accepts it, the one with the shortest queue delays it least.
+        return Collections.min(
+                callers,
+                Comparator.comparing((Lane lane) -> !accepts(lane, rank, now))
+                        .thenComparingInt(lane -> lane.session.open().size()));
     }
 
     /** A session with a backlog belongs to its most patient callers. */
@@ -103,10 +109,12 @@ final class ClientSessions {
 
     /** Only an empty session can follow another, so no two wait for each other. */
     private Lane moveFrom(Lane home, int rank) {
-        Lane next = callers.stream()
-                .filter(lane -> lane.session.open().isEmpty())
-                .findFirst()
-                .orElseGet(() -> callers.size() < CALLERS_MAX ? addLane() : home);
+        Lane next = callers.size() < CALLERS_MAX
+                ? addLane()
+                : callers.stream()
+                        .filter(lane -> lane.session.open().isEmpty())
+                        .findFirst()
+                        .orElse(home);
         if (next != home) {
             next.follows = home.session.open();
             next.followedRank = rank;

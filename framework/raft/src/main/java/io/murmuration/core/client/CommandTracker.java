@@ -118,16 +118,14 @@ final class CommandTracker {
         if (Deadline.due(backoffUntil, now)) {
             backoffUntil = Deadline.NEVER;
         }
-        if (held
-                || ended
-                || backlog.isEmpty()
-                || !search.known()
-                || search.paused()
-                || backoffUntil != Deadline.NEVER) {
+        if (ended || backlog.isEmpty() || !search.known() || search.paused() || backoffUntil != Deadline.NEVER) {
             return;
         }
         if (session == 0 || mustRenew(now)) {
             open(now, out);
+            return;
+        }
+        if (held) {
             return;
         }
         for (List<PendingCommand> next = backlog.next(inFlight); !next.isEmpty(); next = backlog.next(inFlight)) {

@@ -142,6 +142,25 @@ final class BatchJobTest {
     }
 
     @Test
+    void distantCallersWithMixedTimeoutsAreNotDelayedForLong() {
+        start(Kind.ENTITIES, 1);
+        cluster.foldNanos = COST / 100;
+        cluster.distance = (from, to) -> 60 * MILLI;
+        callers.timeouts = List.of(SHORT, SHORT, SHORT, Duration.ofSeconds(5), Duration.ofSeconds(30));
+        callers.offer(CAPACITY, 10 * SECOND);
+        int first = callers.attempts.size();
+        for (int round = 0; round < 8; round++) {
+            cluster.run(SECOND);
+            callers.offer(CAPACITY, 2 * SECOND);
+        }
+        callers.finish();
+
+        assertThat(endings(callers.attempts)).containsOnlyKeys(Ending.ANSWERED);
+        assertThat(slowestMillis(callers.attempts.subList(first, callers.attempts.size())))
+                .isLessThan(400);
+    }
+
+    @Test
     void timersWaitForItOnlyBriefly() {
         start(Kind.ENTITIES, 1);
         cluster.await(cluster.client(cluster.leader()).ask(new CostlyMachine.Tick(0, 0), LONG));

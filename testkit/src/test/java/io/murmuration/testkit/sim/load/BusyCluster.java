@@ -6,6 +6,7 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.apply.FoldMonitor;
+import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.StoreRecord;
@@ -25,21 +26,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToLongBiFunction;
 import java.util.stream.IntStream;
 
 /**
- * A simulated group of a known capacity, with three members and eight nodes that may become its clients. An actor's
- * clock advances while it folds, and its other messages wait in its mailbox meanwhile. Not thread-safe.
+ * A simulated group of a known capacity, with its members and eight nodes that may become its clients. An actor's clock
+ * advances while it folds, and its other messages wait in its mailbox meanwhile. Not thread-safe.
  */
 final class BusyCluster implements Environment, SimObserver {
     static final long MILLI = 1_000_000;
     static final long SECOND = 1_000 * MILLI;
-    private static final int MEMBERS = 3;
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
     private static final long TIMER_TICK = 20 * MILLI;
     private static final long HOP = MILLI / 4;
@@ -68,6 +70,9 @@ final class BusyCluster implements Environment, SimObserver {
     /** A node that neither sends nor receives, or null. */
     SimNode cutOff;
 
+    /** What a message between two nodes takes in addition. */
+    ToLongBiFunction<SimNode, SimNode> distance = (from, to) -> 0;
+
     int elections;
 
     final CostlyMachine application = new CostlyMachine(this);
@@ -77,6 +82,8 @@ final class BusyCluster implements Environment, SimObserver {
 
     private final PriorityQueue<Step> steps =
             new PriorityQueue<>(Comparator.comparingLong(Step::at).thenComparingLong(Step::order));
+    private final int voters;
+    private final boolean prefersFirst;
     private final SimGroup group;
     private final Group<?> definition;
     private final TableProfile tables;
@@ -91,14 +98,20 @@ final class BusyCluster implements Environment, SimObserver {
     /** The time that the current step has taken so far. */
     private long spent;
 
-    /** Starts the members, and lets them elect a leader. */
     BusyCluster(CostlyMachine.Kind kind, long seed) {
-        List<String> names = IntStream.rangeClosed(1, MEMBERS + 8)
+        this(kind, seed, 3, false);
+    }
+
+    /** Starts the members, and lets them elect a leader. The first may have a higher priority. */
+    BusyCluster(CostlyMachine.Kind kind, long seed, int voters, boolean prefersFirst) {
+        this.voters = voters;
+        this.prefersFirst = prefersFirst;
+        List<String> names = IntStream.rangeClosed(1, voters + 8)
                 .mapToObj(number -> "n" + number)
                 .toList();
         this.random = new SimRandom(seed);
         this.group = SimGroup.of(names, application.build(kind), ELECTION_TIMEOUT, List.of())
-                .foundedBy(MEMBERS);
+                .foundedBy(voters);
         this.definition = Group.of(group.name(), group.machine());
         this.tables = new TableProfile(group.machine().initial(), seed, false);
         tables.calm();
@@ -108,7 +121,7 @@ final class BusyCluster implements Environment, SimObserver {
     }
 
     List<SimNode> members() {
-        return nodes.subList(0, MEMBERS);
+        return nodes.subList(0, voters);
     }
 
     SimNode leader() {
@@ -121,7 +134,7 @@ final class BusyCluster implements Environment, SimObserver {
 
     /** Starts so many nodes without a replica. */
     List<SimNode> startClients(int count) {
-        List<SimNode> started = nodes.subList(MEMBERS, MEMBERS + count);
+        List<SimNode> started = nodes.subList(voters, voters + count);
         started.forEach(this::start);
         run(SECOND);
         return started;
@@ -133,7 +146,7 @@ final class BusyCluster implements Environment, SimObserver {
         SimGroupHost host = new SimGroupHost(node.host());
         clients.put(
                 node,
-                node.number() < MEMBERS
+                node.number() < voters
                         ? host.start(definition, this::contacts)
                         : host.client(definition, this::contacts));
     }
@@ -230,7 +243,11 @@ final class BusyCluster implements Environment, SimObserver {
         if (node == cutOff || target == cutOff || random.chance(unreliability)) {
             return;
         }
-        postLater(target, to, random.chance(unreliability) ? lateness() : HOP, message);
+        postLater(
+                target,
+                to,
+                random.chance(unreliability) ? lateness() : HOP + distance.applyAsLong(node, target),
+                message);
         // Pekko delivers at most once, so only the Gateway repeats a proposal.
         if (random.chance(unreliability) && !(ClientRpc.Relayed.unwrap(message.body()) instanceof ClientRpc.Propose)) {
             postLater(target, to, lateness(), message);
@@ -305,6 +322,11 @@ final class BusyCluster implements Environment, SimObserver {
     @Override
     public EffectRunner effects(SimNode node) {
         return new EffectRunner(definition, group.codec(), 128 << 10, job -> complete(node, job));
+    }
+
+    @Override
+    public ElectionSettings election(SimNode node, Duration timeout) {
+        return new ElectionSettings(timeout, prefersFirst && node.number() == 0 ? 1 : 0, OptionalInt.empty());
     }
 
     @Override
