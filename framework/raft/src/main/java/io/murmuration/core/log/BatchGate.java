@@ -81,7 +81,8 @@ final class BatchGate {
         this.holders = holders;
         this.disks = disks;
         this.deadlines = deadlines;
-        this.window = new LogWindow(state.settings().timeoutNanos(), first);
+        this.window = new LogWindow(
+                state.settings().timeoutNanos(), first, state.recentFolds().entryNanos());
         this.turnUntil = now;
     }
 

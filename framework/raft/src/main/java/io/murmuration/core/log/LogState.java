@@ -32,6 +32,7 @@ final class LogState {
     private final ApplyTurn applyTurn = new ApplyTurn(this);
     private final CompactedPrefix prefix;
     private final FoldedEntries folded;
+    private final RecentFolds recentFolds = new RecentFolds();
     private final Members founded;
     private final long replaysUntil;
     private Set<String> announcement;
@@ -118,6 +119,10 @@ final class LogState {
 
     DiskPressure disk() {
         return disk;
+    }
+
+    RecentFolds recentFolds() {
+        return recentFolds;
     }
 
     LogLimits limits() {

@@ -14,7 +14,7 @@ import java.util.Objects;
  * that share a thread. The fixed part of a commit does not count, because it is best met with large batches.
  */
 final class LogWindow {
-    /** The limit until folds have been measured. */
+    /** The limit until this leader has measured its folds, unless they are known to be slow. */
     private static final int INITIAL_ENTRIES = 32;
 
     /** One entry is replicated while the other is folded. */
@@ -54,13 +54,18 @@ final class LogWindow {
     /** Decaying sums. */
     private final class Folds {
         double nanos = unit / 5.0;
-        double count = INITIAL_ENTRIES;
+        double count;
+
+        Folds(long entryNanos) {
+            count = Math.min(INITIAL_ENTRIES, nanos / Math.max(1, entryNanos));
+        }
     }
 
-    LogWindow(long electionTimeoutNanos, long firstIndex) {
+    /** {@code entryNanos} is what an entry has cost before this term, or 0. */
+    LogWindow(long electionTimeoutNanos, long firstIndex, long entryNanos) {
         this.unit = electionTimeoutNanos;
         for (Kind kind : Kind.values()) {
-            folds.put(kind, new Folds());
+            folds.put(kind, new Folds(entryNanos));
         }
         this.measuredTo = firstIndex;
     }

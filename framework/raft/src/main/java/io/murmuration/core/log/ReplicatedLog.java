@@ -501,6 +501,7 @@ public final class ReplicatedLog {
 
     /** Records the time that the Machine has spent on folds and dry runs since its last report. */
     public List<Effect> folded(long busyNanos, long now) {
+        state.recentFolds().applied(state.applied(), busyNanos);
         if (leader != null) {
             leader.folded(busyNanos, now);
         }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class LogWindowTest {
     private static final long MILLI = 1_000_000;
 
-    private final LogWindow window = new LogWindow(500 * MILLI, 0);
+    private final LogWindow window = new LogWindow(500 * MILLI, 0, 0);
     private long index;
     private long now;
     private long queryMillis;
