@@ -27,6 +27,28 @@ final class StallMutants {
                 Mutant.of("costly work passes the leadership on", "stalls", "the leadership never settles")
                         .patch("core/election/SuccessorTrial.java", "if (holds(futileUntil, now)) {", "if (false) {")
                         .caughtByUnitTest(SLOW + "workThatIsSlowEverywhereMakesEachNodeGiveWayAtMostOnce"),
+                Mutant.of("all shards of a node make trials at once", "stalls", "an overload leaves one node to lead")
+                        .patch("core/model/time/Fitness.java", "now - triedAt >= pause", "true")
+                        .caughtByUnitTest(
+                                "io.murmuration.testkit.sim.flow.OverloadedShardsTest#theLeadershipsStaySpread"),
+                Mutant.of("latency outweighs a priority", "stalls", "a distant preferred leader keeps giving way")
+                        .patch(TRANSFER, "voter.said().priority() >= priorityMin", "true")
+                        .caughtByUnitTest(SLOW + "aDistantLeaderGivesWayUnlessItIsPreferred"),
+                Mutant.of("any gain in latency blames a leader", "stalls", "a healthy node is unfit")
+                        .patch("core/log/SlowAnswers.java", "waitMin < unit / 10", "true")
+                        .caughtByUnitTest(SLOW + "aLeaderIsNotBlamedForASlightlyLongerLatency"),
+                Mutant.of("a peak counts as a slow node", "stalls", "a short overload moves the leadership")
+                        .patch("core/election/SuccessorTrial.java", "fails && !isPeak", "fails")
+                        .caughtByUnitTest(SLOW + "anOverloadMovesNoLeadership"),
+                Mutant.of("a slow node counts as a peak", "stalls", "it refuses callers for a minute")
+                        .patch("core/election/SuccessorTrial.java", "PEAK_SHARE_MIN = 0.8", "PEAK_SHARE_MIN = 0")
+                        .caughtByUnitTest(SLOW + "aLeaderThatCommitsLessThanBeforeGivesWaySoon"),
+                Mutant.of("chance decides a trial", "stalls", "a healthy node is unfit")
+                        .patch("core/election/SuccessorTrial.java", "DEVIATIONS = 2.5", "DEVIATIONS = 0")
+                        .caughtByUnitTest(SLOW + "aLeaderIsNotBlamedBecauseAFewMoreCallersReachItsSuccessor"),
+                Mutant.of("new leader takes its folds for fast", "stalls", "a transfer leaves outcomes unknown")
+                        .patch("core/log/BatchGate.java", "state.recentFolds().entryNanos()", "0")
+                        .caughtByUnitTest(SLOW + "theSuccessorOfAnOverloadedPlainStateLeavesNoOutcomeUnknown"),
                 Mutant.of("stalled disk not detected", "stalls", "a leader that cannot write stays leader")
                         .patch(DETECTOR, "return disk.lasts(STALL_TIMEOUTS, now);", "return false;")
                         .withFaults("STALLED_DISK")

@@ -129,9 +129,10 @@ final class ElectionState {
         if (slow == Slowness.NONE) {
             return;
         }
-        trial.leaderIsSlow(now);
+        trial.leaderIsSlow(slow, leader.equals(self), now);
         SlowLeaders kind = slow == Slowness.LONG_STEP ? longSteps : slowFolds;
-        if (slow != Slowness.SLOW_ANSWERS && kind.add(leader, members, timeout, now)) {
+        boolean isMachine = slow == Slowness.LONG_STEP || slow == Slowness.SLOW_FOLDS;
+        if (isMachine && kind.add(leader, members, timeout, now)) {
             fitness.withdraw(kind);
         }
     }
@@ -222,9 +223,7 @@ final class ElectionState {
     }
 
     void probeHealth(long now) {
-        if (trial.acquits(term(), stalls.commit(), now)) {
-            fitness.withdraw(trial);
-        }
+        trial.judge(fitness, term(), stalls.commit(), now);
         if (stalledAsLeader) {
             fitness.stillStalled(now);
             stalledAsLeader = !stalls.healthy(now);

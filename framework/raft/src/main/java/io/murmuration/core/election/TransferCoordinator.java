@@ -70,8 +70,10 @@ final class TransferCoordinator {
     private long tellAt;
     private long checkAt;
 
-    /** Until when Log's last report of slow answers holds. */
+    /** Until when Log's last reports of slow and of delayed answers hold. */
     private long slowUntil;
+
+    private long delayedUntil;
 
     /**
      * @param voters returns the other voters that were heard within T of a given time
@@ -84,6 +86,7 @@ final class TransferCoordinator {
         this.lag = new AppliedLag(state, now);
         this.checkAt = now;
         this.slowUntil = now;
+        this.delayedUntil = now;
         this.electedAt = now;
         this.retryAt = now;
         this.inherited = state.stalls.last().index();
@@ -165,14 +168,23 @@ final class TransferCoordinator {
     /** The best voter that is known to be fit. Slow leaders would rotate if voters could not say that they are not. */
     @Nullable
     Peer fitVoter(long now) {
-        return SuccessorRule.best(voters.apply(now), voter -> voter.isFit() && state.announcesFitness())
+        return fitVoter(0, now);
+    }
+
+    private @Nullable Peer fitVoter(int priorityMin, long now) {
+        return SuccessorRule.best(
+                        voters.apply(now),
+                        voter -> voter.isFit() && voter.said().priority() >= priorityMin && state.announcesFitness())
                 .orElse(null);
     }
 
     /** What this leader says about itself in heartbeats. */
     Slowness slowness(long now) {
         Slowness machine = state.stalls.slowness(now);
-        return machine == Slowness.NONE && now - slowUntil < 0 ? Slowness.SLOW_ANSWERS : machine;
+        if (machine != Slowness.NONE || now - delayedUntil >= 0) {
+            return machine;
+        }
+        return now - slowUntil < 0 ? Slowness.SLOW_ANSWERS : Slowness.DELAYED_ANSWERS;
     }
 
     /** Whether no transfer is in progress or pending. */
@@ -376,12 +388,18 @@ final class TransferCoordinator {
 
     /** A node whose own timers are late is short of CPU, which may pass, or be the same on the others. */
     private void trySuccessor(HandOverStep.AnswersSlowly report, long now) {
-        slowUntil = now + StallDetector.STALL_TIMEOUTS * state.timeout;
+        delayedUntil = now + StallDetector.STALL_TIMEOUTS * state.timeout;
+        slowUntil = report.slowNanos() > 0 ? delayedUntil : slowUntil;
         if (!state.trial.isDue(report, now) || state.slowFolds.isGroupsWork(now) || state.allowance > 0) {
             return;
         }
-        Peer fit = fitVoter(now);
-        if (fit != null && successor == null && now - retryAt >= 0) {
+        // A priority may be meant to keep the leader near its callers, so it outweighs a latency that fails none.
+        int priorityMin = report.failingNanos() > 0 ? 0 : state.priority();
+        Peer fit = fitVoter(priorityMin, now);
+        if (fit != null
+                && successor == null
+                && now - retryAt >= 0
+                && state.fitness.beginTrial(state.trial.pause(report), now)) {
             state.warn("This leader has answered slowly for " + report.slowNanos() / 1_000_000 + " ms, so another voter"
                     + " is tried. If that one does better, check this node's CPU, disk and network. If not, the cause"
                     + " is the load. " + whoTakesOver(fit));

@@ -40,7 +40,7 @@ final class SlowAnswers {
     }
 
     /**
-     * Takes the Machine's progress, and returns a report at the end of each slow period.
+     * Takes the Machine's progress, and returns a report at the end of each period that was not fast.
      *
      * @param waited how long the oldest caller has been in the queue
      * @param latency the time from leaving the queue to being applied
@@ -58,6 +58,8 @@ final class SlowAnswers {
         boolean continues = now - period.at <= PERIOD_TIMEOUTS_MAX * unit;
         boolean fails = continues && (latencyMin >= unit || (sinceRefusal >= 0 && sinceRefusal < 4 * unit));
         boolean isSlow = fails || (continues && waitMin >= unit / 5);
+        boolean isFast = !isSlow && (!continues || waitMin < unit / 10);
+        Mark ended = period;
         period = new Mark(index, now);
         latencyMin = Long.MAX_VALUE;
         waitMin = Long.MAX_VALUE;
@@ -67,11 +69,12 @@ final class SlowAnswers {
             older = newer;
             newer = period;
         }
-        if (!isSlow) {
+        if (isFast) {
             return null;
         }
-        Mark series = fails ? failing : slow;
+        Mark series = fails ? failing : isSlow ? slow : ended;
         Mark from = series.index > older.index ? series : older;
-        return new HandOverStep.AnswersSlowly(now - slow.at, now - failing.at, (now - from.at) / (index - from.index));
+        long entries = index - from.index;
+        return new HandOverStep.AnswersSlowly(now - slow.at, now - failing.at, (now - from.at) / entries, entries);
     }
 }

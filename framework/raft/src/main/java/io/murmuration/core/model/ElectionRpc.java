@@ -103,7 +103,9 @@ public sealed interface ElectionRpc extends Rpc {
         /** Several folds in a row are slow. */
         SLOW_FOLDS,
         /** Callers wait long or are refused, whatever the cause. */
-        SLOW_ANSWERS
+        SLOW_ANSWERS,
+        /** Callers wait at least half as long as for {@link #SLOW_ANSWERS}. */
+        DELAYED_ANSWERS
     }
 
     /**

@@ -70,11 +70,12 @@ public sealed interface HandOverStep {
     /**
      * From Log, and repeated while it holds: every command has taken a good part of the election timeout.
      *
-     * @param slowNanos for how long that has been so
+     * @param slowNanos for how long it has been so much that another leader should try; or 0
      * @param failingNanos for how long callers have been refused, or each entry has taken an election timeout; or 0
      * @param intervalNanos the recent time between two applied entries
+     * @param entries over how many entries that was measured
      */
-    record AnswersSlowly(long slowNanos, long failingNanos, long intervalNanos) implements HandOverStep {}
+    record AnswersSlowly(long slowNanos, long failingNanos, long intervalNanos, long entries) implements HandOverStep {}
 
     /** From Log: the transfer is abandoned. This node remains leader and accepts proposals again. */
     record GivenUp() implements HandOverStep {}

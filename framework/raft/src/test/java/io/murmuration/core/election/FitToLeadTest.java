@@ -383,7 +383,7 @@ final class FitToLeadTest {
 
     private List<Effect> foldsStayCostly() {
         return leader.election.handOver(
-                1, new HandOverStep.AnswersSlowly(20 * T.toNanos(), 20 * T.toNanos(), T.toNanos()), leader.now);
+                1, new HandOverStep.AnswersSlowly(20 * T.toNanos(), 20 * T.toNanos(), T.toNanos(), 20), leader.now);
     }
 
     /** Follows a slow leader, succeeds it, and leads for some time. */

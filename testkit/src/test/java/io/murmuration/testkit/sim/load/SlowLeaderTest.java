@@ -10,6 +10,7 @@ import io.murmuration.Replica;
 import io.murmuration.testkit.sim.load.CostlyMachine.Kind;
 import io.murmuration.testkit.sim.load.OpenCallers.Attempt;
 import io.murmuration.testkit.sim.load.OpenCallers.Ending;
+import io.murmuration.testkit.sim.node.SimGroupHost;
 import io.murmuration.testkit.sim.node.SimNode;
 import java.time.Duration;
 import java.util.List;
@@ -124,16 +125,92 @@ final class SlowLeaderTest {
     }
 
     @Test
-    void anOverloadTriesEachLeaderAtMostOnceAndLosesNoAnswers() {
+    void aLeaderThatCommitsLessThanBeforeGivesWaySoon() {
+        SimNode first = start(Kind.ENTITIES);
+        cluster.foldNanos = MILLI / 10;
+        callers.offer(200, 6 * SECOND);
+        cluster.slow = first;
+        callers.offer(200, 20 * SECOND);
+        assertThat(cluster.leader()).isNotSameAs(first);
+    }
+
+    @Test
+    void anOverloadMovesNoLeadership() {
         start(Kind.ENTITIES);
         cluster.foldNanos = 20 * MILLI;
         List<Attempt> peak = callers.offer(150, 50 * SECOND);
+        assertThat(endings(peak)).containsKey(Ending.OVERLOADED);
+        assertThat(cluster.elections).isZero();
+    }
+
+    @Test
+    void aLastingOverloadTriesEachLeaderAtMostOnceAndLosesNoAnswers() {
+        start(Kind.ENTITIES);
+        cluster.foldNanos = 20 * MILLI;
+        List<Attempt> peak = callers.offer(75, 200 * SECOND);
         assertThat(cluster.elections).isLessThanOrEqualTo(3);
         cluster.elections = 0;
-        callers.offer(75, 60 * SECOND);
+        callers.offer(75, 70 * SECOND);
         assertThat(cluster.elections).isZero();
         assertThat(endings(peak)).containsOnlyKeys(Ending.ANSWERED, Ending.OVERLOADED);
-        assertThat(endings(peak).get(Ending.ANSWERED)).isGreaterThan(50 * 50 * 95 / 100);
+        assertThat(endings(peak).get(Ending.ANSWERED)).isGreaterThan(50 * 200 * 95 / 100);
+    }
+
+    @Test
+    void theSuccessorOfAnOverloadedPlainStateLeavesNoOutcomeUnknown() {
+        cluster = new BusyCluster(Kind.PLAIN, 1);
+        cluster.foldNanos = 250 * MILLI;
+        cluster.elections = 0;
+        callers = new OpenCallers(cluster, cluster.members(), TIMEOUT);
+        callers.offer(2, 5 * SECOND);
+        callers.offer(8, 50 * SECOND);
+        callers.finish();
+        assertThat(cluster.elections).isPositive();
+        assertThat(endings(callers.attempts)).containsOnlyKeys(Ending.ANSWERED, Ending.OVERLOADED);
+    }
+
+    @Test
+    void aDistantLeaderGivesWayUnlessItIsPreferred() {
+        SimNode first = startFarApart(false, 60, 1);
+        callers.offer(2, 80 * SECOND);
+        assertThat(isFit(first)).isFalse();
+
+        startFarApart(true, 60, 1);
+        callers.offer(2, 80 * SECOND);
+        assertThat(cluster.elections).isZero();
+    }
+
+    @Test
+    void aLeaderIsNotBlamedForASlightlyLongerLatency() {
+        SimNode first = startFarApart(false, 55, 40);
+        callers.offer(2, 80 * SECOND);
+        assertThat(cluster.elections).isOne();
+        assertThat(isFit(first)).isTrue();
+    }
+
+    @Test
+    void aLeaderIsNotBlamedBecauseAFewMoreCallersReachItsSuccessor() {
+        SimNode first = startFarApart(false, 60, 60);
+        while (cluster.elections == 0) {
+            callers.offer(2, SECOND);
+        }
+        callers.offer(3, 15 * SECOND);
+        assertThat(isFit(first)).isTrue();
+    }
+
+    /** Returns the leader. The times are those of a message to or from it, and between the others. */
+    private SimNode startFarApart(boolean preferred, long leaderMillis, long othersMillis) {
+        cluster = new BusyCluster(Kind.ENTITIES, 1, 3, preferred);
+        cluster.run(5 * SECOND);
+        SimNode first = cluster.leader();
+        cluster.distance = (from, to) -> (from == first || to == first ? leaderMillis : othersMillis) * MILLI;
+        cluster.elections = 0;
+        callers = new OpenCallers(cluster, cluster.followers(), TIMEOUT);
+        return first;
+    }
+
+    private static boolean isFit(SimNode node) {
+        return new SimGroupHost(node.host()).isFitToLead();
     }
 
     @Test

@@ -20,6 +20,10 @@ public final class Fitness {
     private final Set<Object> marks = new HashSet<>();
     private String cause = "";
 
+    // When a leader on this node last gave way on trial, and until when a trial has shown that the node is slow.
+    private long triedAt = Deadline.NEVER;
+    private long blamedUntil = Deadline.NEVER;
+
     /** A leader on this node gives way. The mark is any object that stands for the stall, and the clause names it. */
     public synchronized void stalled(Object mark, String why, long timeout, long now) {
         if (isFit(now)) {
@@ -34,6 +38,22 @@ public final class Fitness {
     /** A stall has turned out not to be due to this node, which is fit again unless it has had another. */
     public synchronized void withdraw(Object mark) {
         span = marks.remove(mark) && marks.isEmpty() ? 0 : span;
+    }
+
+    /**
+     * Whether a leader on this node may give way on trial. Until the node is known to be slow, its trials are this far
+     * apart. An overload of all shards would otherwise move all their leaderships to the node that is last to try.
+     */
+    public synchronized boolean beginTrial(long pause, long now) {
+        boolean blamed = blamedUntil != Deadline.NEVER && !Deadline.due(blamedUntil, now);
+        boolean begins = blamed || triedAt == Deadline.NEVER || now - triedAt >= pause;
+        triedAt = begins ? now : triedAt;
+        return begins;
+    }
+
+    /** A trial has shown that this node is slow, which holds until then. {@link Deadline#NEVER} if it is not. */
+    public synchronized void blameUntil(long time) {
+        blamedUntil = time;
     }
 
     /** Doubles the last pause, unless there was none or it has been over for four times its length. */
