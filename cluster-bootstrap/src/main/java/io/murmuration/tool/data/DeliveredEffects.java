@@ -257,7 +257,7 @@ final class DeliveredEffects implements Closeable {
                     replaced == null ? effect.id() : replaced.id(),
                     moves ? at.index() + 1 : replaced == null ? effect.index() : replaced.index(),
                     pending ? own : ListedOutcome.identityOf(effect.key(), effect.value()),
-                    pending ? own : ListedOutcome.similarityOf(effect.key(), effect.value()),
+                    pending ? own : ListedOutcome.similarityOf(found.owner(), effect.key(), effect.value()),
                     pending ? own : ListedOutcome.emitterOf(found.owner(), effect.value()),
                     sinceCut(at, effect.elapsedMillis(), effect.timeMillis()),
                     found.outcome() == Outcome.COMPLETED ? Certainty.COMPLETED : Certainty.UNKNOWN,

@@ -42,7 +42,7 @@ final class OutcomeMutants {
                         .patch("core/apply/leader/Deliveries.java", " && claims(head, match.outcome())", "")
                         .caughtByUnitTest(TEST + "aRepetitionWithAnotherKeyOrTypeWaitsAndOneOutcomeCompletesOnlyOne"),
                 Mutant.of("timer forgets its caller", RULE, "a new order waits")
-                        .patch("core/apply/OutcomeEntries.java", "roots.ofTimer(fired)", "Root.BACKUP")
+                        .patch("core/apply/OutcomeEntries.java", "roots.ofTimer(next.timer().key())", "Root.BACKUP")
                         .caughtByUnitTest(NEW),
                 Mutant.of("decision covers other shards' commands", RULE, "a new order is never charged")
                         .patch(ROWS, "!root.after(outcome.cut()).isRestored()", "false")
@@ -53,14 +53,24 @@ final class OutcomeMutants {
                                 "case CALLER -> new Root(Kind.CALLER",
                                 "case CALLER -> new Root(Kind.RELAYED")
                         .caughtByUnitTest(TEST + "theOriginOfAnotherShardsCommandDecidesWhetherItsEffectRepeats"),
-                Mutant.of("origin is guessed after the expiry", RULE, "a new order takes an old receipt")
-                        .patch(ROWS, " || !isCompared(sent)", "")
-                        .caughtByUnitTest(TEST + "aShardKnowsTheOriginOfWhatItSendsUntilItsListExpires"),
+                Mutant.of("origin outlasts the undone time", RULE, "a new order takes an old receipt")
+                        .patch(ROWS, "!mayRepeat(sent, summary().spanMillis)", "false")
+                        .caughtByUnitTest(TEST + "aShardNamesTheBackupAsAnOriginOnlyWithinTheUndoneTime"),
+                Mutant.of("undone time passes while work waits", RULE, "a late decision charges twice")
+                        .patch(ROWS, "startOf(root) + waited", "startOf(root)")
+                        .caughtByUnitTest(
+                                TEST + "theTimeThatTheArchiveLacksDoesNotPassForWorkThatWaitsBehindADecision"),
+                Mutant.of("outcome goes to another entity", RULE, "a cancelled plan is paid, and a new one is not")
+                        .patch(
+                                ROWS,
+                                "key(BY_SIMILARITY, similarity),",
+                                "key(BY_SIMILARITY, similarity.getMostSignificantBits()),")
+                        .caughtByUnitTest(TEST + "anEffectWithASharedKeyTakesNoOutcomeOfAnotherEntity"),
                 Mutant.of("old service stops with its backup", RULE, "its last periods are charged twice")
                         .patch(SUMMARY, "ranMillis >= unheldMillis", "false")
                         .caughtByUnitTest(TEST + "anOldServiceThatWasNotHeldMayHaveRunUntilTheRestoredOneStarts"),
                 Mutant.of("expiry covers other shards' commands", RULE, "a late decision ships twice")
-                        .patch(ROWS, "now.unused > 0 && millis <= now.shownUntilMillis", "false")
+                        .patch(ROWS, "now.expectsAny() && millis <= now.shownUntilMillis", "false")
                         .caughtByUnitTest(TEST + "aRepetitionThatAnotherShardCausesAfterTheExpiryWaits"),
                 Mutant.of("caller's work stays new to a second undo", RULE, "a subscription is charged twice")
                         .patch(SUMMARY, "cut = Math.max(cut, undone.cut());", "")

@@ -65,12 +65,14 @@ final class OutcomeEntries {
         WorkRoots roots = tables.outcomes.roots;
         String fired = next.timer() == null ? null : next.timer().key();
         Root root = Root.BACKUP;
-        if (fired != null) {
-            root = roots.ofTimer(fired);
+        long now = next.time().elapsedMillis();
+        if (next.timer() != null) {
+            long due = now + next.timer().dueInMillis(now, next.time().clockMillis());
+            root = tables.outcomes.afterWait(roots.ofTimer(next.timer().key()), due, now);
         } else if (next.effect() != null) {
-            root = roots.of(next.effect());
+            root = tables.outcomes.rootOfResult(next.effect(), now);
         } else if (next.payload() instanceof Payload.Proposed proposed) {
-            root = Root.ofCommand(SourcedCommand.sourceOf(proposed.command()), next.index());
+            root = Root.ofCommand(SourcedCommand.sourceOf(proposed.command()), next.index(), now);
         }
         roots.folded(next.index(), root, fired, change.actions(), key -> tables.timers.get(key) != null);
     }

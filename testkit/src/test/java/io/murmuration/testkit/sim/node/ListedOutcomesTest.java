@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.leader.ManagedView;
+import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.core.apply.rows.ListedOutcome;
 import io.murmuration.core.apply.rows.ListedOutcome.Certainty;
 import io.murmuration.core.apply.rows.ListedOutcomes;
@@ -67,6 +68,12 @@ class ListedOutcomesTest {
     /** Charges at each full minute of the clock, and skips those that it has missed. */
     record Chime(String key, int times) implements Change, Command<Void> {}
 
+    /** Charges after a minute, under a key that all entities share. */
+    record Share(String key, int cents, boolean due) implements Change, Command<Void> {}
+
+    /** After a minute, it mails a receipt, and then sends a command that charges. */
+    record Notify(String key, boolean due) implements Change, Command<Void> {}
+
     record Charge(String key, int cents) {}
 
     record Receipt(String key, String number) {}
@@ -111,6 +118,18 @@ class ListedOutcomesTest {
                             ? charged
                             : charged.scheduleAt("chime", next, new Chime(it.key(), it.times() - 1));
                 })
+                .on(
+                        Share.class,
+                        (paid, it, meta) -> it.due()
+                                ? Applied.of(paid).emit("shared", new Charge(it.key(), it.cents()))
+                                : Applied.of(paid).schedule("share", MINUTE, new Share(it.key(), it.cents(), true)))
+                .on(
+                        Notify.class,
+                        (paid, it, meta) -> it.due()
+                                ? Applied.of(paid)
+                                        .emit(it.key(), new Receipt(it.key(), "notice"))
+                                        .emit(it.key(), new Buy(it.key(), 10))
+                                : Applied.of(paid).schedule("notify", MINUTE, new Notify(it.key(), true)))
                 .on(Plan.class, (paid, it, meta) -> Applied.of(paid).schedule(it.timer(), MINUTE, it.bill()))
                 .on(
                         Bill.class,
@@ -152,7 +171,7 @@ class ListedOutcomesTest {
                 replaces,
                 1,
                 ListedOutcome.identityOf(key, value),
-                ListedOutcome.similarityOf(key, value),
+                ListedOutcome.similarityOf(CellKeys.entity("", entity), key, value),
                 ListedOutcome.emitterOf(CellKeys.entity("", entity), value),
                 after.toMillis(),
                 certainty,
@@ -477,11 +496,11 @@ class ListedOutcomesTest {
         assertThat(waiting()).singleElement().asString().contains("may be a new one");
     }
 
-    private void sendFromAnotherShard(Buy sent) {
+    private void sendFromAnotherShard(Command<?> sent) {
         sendFromAnotherShard(sent, Origin.BACKUP);
     }
 
-    private void sendFromAnotherShard(Buy sent, Origin origin) {
+    private void sendFromAnotherShard(Command<?> sent, Origin origin) {
         leader.propose(SourcedCommand.wrap(new Source.Dependency(OLD, 1, origin), leader.codec.encode(sent)));
     }
 
@@ -501,17 +520,17 @@ class ListedOutcomesTest {
     }
 
     @Test
-    void aShardKnowsTheOriginOfWhatItSendsUntilItsListExpires() {
+    void aShardNamesTheBackupAsAnOriginOnlyWithinTheUndoneTime() {
         leader.ask(null, new Subscribe("timer", 10, 1, MINUTE));
         leader.ask(null, new Chime("job", 1));
         assertThat(originOf("job")).isEqualTo(Origin.UNKNOWN);
-        leader.ask(null, new Subscribe("late", 10, 1, Duration.ofHours(2)));
+        leader.ask(null, new Subscribe("late", 10, 1, Duration.ofMinutes(30)));
         release();
         leader.handler = effect -> new IllegalStateException("It is down.");
 
         leader.ask(null, new Buy("caller", 10));
         Stream.of(Origin.values()).forEach(origin -> sendFromAnotherShard(new Buy(origin.name(), 10), origin));
-        leader.skip(Duration.ofMinutes(125));
+        leader.skip(Duration.ofMinutes(35));
 
         assertThat(Stream.of("timer", "caller", "late").map(this::originOf))
                 .containsExactly(Origin.BACKUP, Origin.CALLER, Origin.UNKNOWN);
@@ -624,6 +643,95 @@ class ListedOutcomesTest {
     }
 
     @Test
+    void anEffectWithASharedKeyTakesNoOutcomeOfAnotherEntity() {
+        for (String entity : List.of("cancelled", "ann")) {
+            Charged result = new Charged(entity, "old");
+            list(entity, "shared", new Charge(entity, 99), MINUTE, Certainty.REPEATS, result, new UUID(0, list.size()));
+        }
+        List.of("ann", "new").forEach(key -> leader.ask(null, new Share(key, 10, false)));
+        release();
+
+        leader.intervene(Kind.COMPLETE_EFFECT, "");
+        leader.skip(MINUTE.multipliedBy(2));
+        assertThat(leader.delivered).containsExactly(new Receipt("ann", "old"));
+        assertThat(waiting()).singleElement().asString().contains("another entity");
+
+        leader.intervene(Kind.RETRY_EFFECT, idOf("shared"));
+        leader.pass(10);
+        assertThat(leader.delivered).hasSize(2).endsWith(new Charge("new", 10));
+    }
+
+    @Test
+    void eachPeriodOfAnEffectWithAnotherTypeWaits() {
+        Duration period = Duration.ofMinutes(15);
+        leader.ask(null, new Subscribe("ann", 10, 3, period));
+        list("ann", new Receipt("ann", "first"), period, Certainty.REPEATS, null);
+        list("ann", new Receipt("ann", "second"), period.multipliedBy(2), Certainty.REPEATS, null);
+        release();
+        leader.skip(Duration.ofMinutes(31));
+
+        leader.intervene(Kind.COMPLETE_EFFECT, idOf("ann"));
+        leader.skip(MINUTE);
+
+        assertThat(leader.delivered).isEmpty();
+        assertThat(waiting()).singleElement().asString().contains("of another type");
+    }
+
+    @Test
+    void theTimeThatTheArchiveLacksDoesNotPassForWorkThatWaitsBehindADecision() {
+        leader.sent = SentCommands.of(MACHINE, effect -> !(effect instanceof Buy), SentCommands.BYTES_MAX);
+        leader.ask(null, new Notify("ann", false));
+        uncoveredMillis = 90_000;
+        release();
+        leader.skip(Duration.ofMinutes(30));
+        leader.restart(MACHINE);
+
+        leader.intervene(Kind.COMPLETE_EFFECT, idOf("ann"));
+        leader.skip(MINUTE);
+
+        assertThat(leader.delivered).containsExactly(new Buy("ann", 10));
+        assertThat(waiting()).singleElement().asString().contains("that the archive lacks");
+    }
+
+    @Test
+    void theTimeThatTheArchiveLacksDoesNotPassForATimerThatIsSetAside() {
+        leader.ask(null, new Subscribe("ann", 10, 2, Duration.ofMinutes(8)));
+        uncoveredMillis = 90_000;
+        store(list, machine(true));
+        leader.intervene(Kind.RELEASE, "timers,effects");
+        leader.skip(Duration.ofMinutes(70));
+
+        leader.restart(MACHINE);
+        leader.skip(MINUTE);
+        assertThat(waiting()).singleElement().asString().contains("that the archive lacks");
+
+        leader.intervene(Kind.COMPLETE_EFFECT, idOf("ann"));
+        leader.skip(Duration.ofMinutes(9));
+        assertThat(leader.delivered).containsExactly(new Charge("ann", 10));
+    }
+
+    @Test
+    void theTimeThatTheArchiveLacksDoesNotPassForTheWorkOfAShardThatIsDown() {
+        uncoveredMillis = 90_000;
+        release();
+        leader.skip(Duration.ofMinutes(30));
+        sendFromAnotherShard(new Buy("early", 10));
+        leader.skip(MINUTE);
+        assertThat(waiting()).singleElement().asString().contains("that the archive lacks");
+        leader.intervene(Kind.COMPLETE_EFFECT, idOf("early"));
+        leader.skip(Duration.ofMinutes(90));
+
+        sendFromAnotherShard(new Order("late", 10, MINUTE));
+        sendFromAnotherShard(new Order("beyond", 10, Duration.ofMinutes(13)));
+        sendFromAnotherShard(new Buy("new", 10), Origin.UNKNOWN);
+        leader.skip(Duration.ofMinutes(14));
+
+        assertThat(leader.delivered).containsExactly(new Charge("new", 10), new Charge("beyond", 10));
+        assertThat(waiting()).singleElement().asString().contains("that the archive lacks");
+        assertThat(originOf("late")).isEqualTo(Origin.UNKNOWN);
+    }
+
+    @Test
     void aDecisionForAllCompletesNothingThatMayFollowFromANewCommand() {
         leader.ask(null, new Subscribe("ann", 10, 1, MINUTE.multipliedBy(3)));
         listCharge("ann", 99, Certainty.REPEATS);
@@ -726,15 +834,15 @@ class ListedOutcomesTest {
                 new UUID(1, 1),
                 3,
                 ListedOutcome.identityOf("ann", value),
-                ListedOutcome.similarityOf("ann", value),
+                ListedOutcome.similarityOf(new byte[] {1}, "ann", value),
                 ListedOutcome.emitterOf(new byte[] {1}, value),
                 4,
                 Certainty.COMPLETED,
                 value);
 
         assertThat(Base64.getEncoder().encodeToString(outcome.bytes()))
-                .isEqualTo("AQNhbm4BAgEB+8uQ/bCrhLxM+JXJqKv4nJNZvcOYnb67ksuZAYGVx9WPsO79"
-                        + "YdPwwvOlx5T3Xa2S/uL9sZ/fagIDBAEhCENoYXJnZSMyAQE=");
+                .isEqualTo("AQNhbm4BAgEB+8uQ/bCrhLxM+JXJqKv4nJNZvcOYnb67ksuZAdPwwvOlx5T3"
+                        + "XdPwwvOlx5T3Xa2S/uL9sZ/fagIDBAEhCENoYXJnZSMyAQE=");
         assertThat(ListedOutcome.of(outcome.bytes())).isEqualTo(outcome);
     }
 }

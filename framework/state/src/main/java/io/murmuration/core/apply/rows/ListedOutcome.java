@@ -61,16 +61,23 @@ public record ListedOutcome(
                 .bytes(value.bytes()));
     }
 
-    /** Equal for effects with the same key and type, whatever the version of its migration. */
-    public static UUID similarityOf(String key, Encoded value) {
-        return hash(new Digest().octet(1).text(key).text(typeOf(value)));
+    /**
+     * Its first half is equal for effects with the same key and type, whatever the version of its migration, and its
+     * second for those of one entity.
+     */
+    public static UUID similarityOf(byte[] owner, String key, Encoded value) {
+        return new UUID(
+                hash(new Digest().octet(1).text(key).text(typeOf(value))).getMostSignificantBits(), hashOf(owner));
     }
 
     /** Its first half is equal for the effects of one entity, and its second for those of one type. */
     public static UUID emitterOf(byte[] owner, Encoded value) {
         return new UUID(
-                hash(new Digest().octet(4).bytes(owner)).getMostSignificantBits(),
-                hash(new Digest().octet(4).text(typeOf(value))).getMostSignificantBits());
+                hashOf(owner), hash(new Digest().octet(4).text(typeOf(value))).getMostSignificantBits());
+    }
+
+    private static long hashOf(byte[] owner) {
+        return hash(new Digest().octet(4).bytes(owner)).getMostSignificantBits();
     }
 
     private static String typeOf(Encoded value) {

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * effects.
  *
  * <p>The list expires once the group's own work has had time to repeat. Another shard may be later by any time, so the
- * unused outcomes stay while they are shown, and are compared with what that shard causes. Replicated state, and replay
- * depends on its constants. Not thread-safe.
+ * unused outcomes and the time that the archive lacks stay for a week, and apply to what that shard causes. Replicated
+ * state, and replay depends on its constants. Not thread-safe.
  */
 public final class ListedOutcomes {
     /** How late a repetition may be, besides a tenth of its distance from the restored time. */
@@ -46,6 +46,9 @@ public final class ListedOutcomes {
 
     /** How long an outcome that has expired unused is shown. */
     private static final long SHOWN_MILLIS = 7 * 24 * 3_600_000;
+
+    /** Work that has waited for less is taken to be on time, so that it needs no row. */
+    private static final long WAIT_MILLIS_MIN = 10_000;
 
     private static final long RESTART_EVERY_MILLIS = 1_000;
     private static final int SWEEP_EVERY_ENTRIES = 8;
@@ -72,12 +75,14 @@ public final class ListedOutcomes {
     public enum Likeness {
         /** An outcome has its id, or its key and value. */
         EQUAL,
-        /** An outcome has its key and type. */
+        /** An outcome has its entity, key and type. */
         OTHER_VALUE,
         /** An outcome has its entity and type. */
         OTHER_KEY,
         /** An outcome has its entity. */
         OTHER_TYPE,
+        /** An outcome has its key and type. That outcome's result and id belong to the other entity. */
+        OTHER_ENTITY,
         /** The list cannot have its outcome. */
         UNCOVERED
     }
@@ -108,6 +113,7 @@ public final class ListedOutcomes {
                 case OTHER_VALUE -> "its value differs from that of " + undone;
                 case OTHER_KEY -> "its entity has emitted " + undone + " with another key";
                 case OTHER_TYPE -> "its entity has not repeated an undone effect of another type";
+                case OTHER_ENTITY -> "another entity has not repeated an undone effect with the same key and type";
                 case UNCOVERED -> "the old service may have delivered it at a time that the archive lacks";
             };
             return "it waits for a decision, because " + why
@@ -186,10 +192,31 @@ public final class ListedOutcomes {
     /** Whether an effect that is emitted at this time may be compared with the list, so that its root is needed. */
     public boolean appliesAt(long millis) {
         OutcomeSummary now = summary();
-        return now.active && (!now.hasExpired() || (now.unused > 0 && millis <= now.shownUntilMillis));
+        return now.active && (!now.hasExpired() || (now.expectsAny() && millis <= now.shownUntilMillis));
     }
 
-    /** What another shard is told with a command. Once the list has ended, roots are no longer noted. */
+    /** If an operator has had the effect delivered, the old service had no result, so its wait does not matter. */
+    public Root rootOfResult(Effect effect, long nowMillis) {
+        Root root = roots.of(effect);
+        return decisionOn(effect) == Verdict.DELIVER ? root : afterWait(root, effect.elapsedMillis(), nowMillis);
+    }
+
+    /** The root of work that goes on now, and could have done so at an earlier elapsed time. */
+    public Root afterWait(Root root, long sinceMillis, long nowMillis) {
+        long waited = nowMillis - Math.max(sinceMillis, summary().startMillis);
+        return waited < WAIT_MILLIS_MIN
+                ? root
+                : new Root(root.kind(), root.index(), root.clockIndex(), startOf(root) + waited);
+    }
+
+    private long startOf(Root root) {
+        return Math.max(root.startMillis(), summary().startMillis);
+    }
+
+    /**
+     * What another shard is told with a command. That shard takes work of the backup to be within the undone time, and
+     * counts that time anew. The expiry ends this for work that goes back and forth.
+     */
     public Source.Origin originOf(Effect sent) {
         if (!isActive()) {
             return Source.Origin.UNKNOWN;
@@ -198,7 +225,7 @@ public final class ListedOutcomes {
         Kind kind = root.after(summary().cut);
         if (kind == Kind.CALLER) {
             return Source.Origin.CALLER;
-        } else if (kind == Kind.OTHER_SHARD || !isCompared(sent)) {
+        } else if (kind == Kind.OTHER_SHARD || summary().hasExpired() || !mayRepeat(sent, summary().spanMillis)) {
             return Source.Origin.UNKNOWN;
         }
         return root.clockIndex() > summary().cut ? Source.Origin.POSTPONED : Source.Origin.BACKUP;
@@ -215,12 +242,11 @@ public final class ListedOutcomes {
             return null;
         }
         UUID emitter = ListedOutcome.emitterOf(owner, effect.value());
+        UUID similarity = ListedOutcome.similarityOf(owner, effect.key(), effect.value());
         List<Map.Entry<byte[], Likeness>> lookups = List.of(
                 Map.entry(key(BY_IDENTITY, ListedOutcome.ofPending(effect)), Likeness.EQUAL),
                 Map.entry(key(BY_IDENTITY, ListedOutcome.identityOf(effect.key(), effect.value())), Likeness.EQUAL),
-                Map.entry(
-                        key(BY_SIMILARITY, ListedOutcome.similarityOf(effect.key(), effect.value())),
-                        Likeness.OTHER_VALUE),
+                Map.entry(key(BY_SIMILARITY, similarity), Likeness.OTHER_VALUE),
                 Map.entry(key(BY_EMITTER, emitter), Likeness.OTHER_KEY));
         for (Map.Entry<byte[], Likeness> lookup : lookups) {
             ListedOutcome outcome = first(lookup.getKey(), effect);
@@ -228,11 +254,15 @@ public final class ListedOutcomes {
                 return matchOf(effect, outcome, lookup.getValue());
             }
         }
-        ListedOutcome other = first(key(BY_EMITTER, emitter.getMostSignificantBits()), effect);
-        if (other != null && isWithin(effect, other.afterMillis())) {
+        // No decision uses up one of these outcomes, so the first does not tell how long the others are expected.
+        if (!mayRepeat(effect, summary().spanMillis)) {
+            return null;
+        } else if (first(key(BY_EMITTER, emitter.getMostSignificantBits()), effect) != null) {
             return matchOf(effect, null, Likeness.OTHER_TYPE);
+        } else if (first(key(BY_SIMILARITY, similarity.getMostSignificantBits()), effect) != null) {
+            return matchOf(effect, null, Likeness.OTHER_ENTITY);
         }
-        return effect.index() >= summary().uncoveredIndex && isWithin(effect, summary().uncoveredMillis)
+        return effect.index() >= summary().uncoveredIndex && mayRepeat(effect, summary().uncoveredMillis)
                 ? matchOf(effect, null, Likeness.UNCOVERED)
                 : null;
     }
@@ -245,8 +275,18 @@ public final class ListedOutcomes {
         return root == Kind.BACKUP ? effect.elapsedMillis() <= summary().endMillis : root != Kind.CALLER;
     }
 
+    /** Whether an effect is on time for a repetition of one that came this long after the restored time. */
     private boolean isWithin(Effect effect, long afterMillis) {
-        return effect.elapsedMillis() - summary().startMillis <= afterMillis + afterMillis / 10 + LATE_MILLIS;
+        return effect.elapsedMillis() - summary().startMillis <= latest(afterMillis);
+    }
+
+    /** Whether it would have been, if the work that leads to it had not waited. */
+    private boolean mayRepeat(Effect effect, long afterMillis) {
+        return effect.elapsedMillis() - startOf(roots.of(effect)) <= latest(afterMillis);
+    }
+
+    private static long latest(long afterMillis) {
+        return afterMillis + afterMillis / 10 + LATE_MILLIS;
     }
 
     private Match matchOf(Effect effect, @Nullable ListedOutcome outcome, Likeness likeness) {
@@ -255,9 +295,9 @@ public final class ListedOutcomes {
 
     private Verdict verdictOn(Effect effect, @Nullable ListedOutcome outcome, boolean equal) {
         OutcomeSummary now = summary();
-        byte[] decided = rows.get(key(DECIDED, effect.id()));
+        Verdict decided = decisionOn(effect);
         if (decided != null) {
-            return VERDICTS.get(decided[0]);
+            return decided;
         }
         Root root = roots.of(effect);
         // Only an operator who has seen the effect may complete one that a caller may have caused.
@@ -271,6 +311,11 @@ public final class ListedOutcomes {
         // A run at a time that the old service has not reached may be new, because a job can skip those that it missed.
         boolean certain = outcome.certainty() == Certainty.REPEATS && root.clockIndex() <= outcome.cut();
         return certain && equal ? Verdict.COMPLETE : now.standing;
+    }
+
+    private @Nullable Verdict decisionOn(Effect effect) {
+        byte[] decided = rows.get(key(DECIDED, effect.id()));
+        return decided == null ? null : VERDICTS.get(decided[0]);
     }
 
     /** Skips the outcomes of an earlier list, if the effect follows from a caller's command since that restore. */
@@ -308,7 +353,9 @@ public final class ListedOutcomes {
         }
         if (isCompared(effect) && !summary().hasExpired()) {
             boolean waited = nowMillis - effect.elapsedMillis() > LATE_MILLIS;
-            if (isWithin(effect, summary().spanMillis) ? waited : used != null) {
+            long span = summary().spanMillis;
+            boolean inTime = roots.of(effect).kind() == Kind.RELAYED ? isWithin(effect, span) : mayRepeat(effect, span);
+            if (inTime ? waited : used != null) {
                 resumed(nowMillis);
             }
         }
@@ -404,10 +451,8 @@ public final class ListedOutcomes {
         if (!now.hasExpired() && hasNoneUntil(now.endMillis, effects)) {
             now.expiredIndex = now.highestIndex;
             now.shownUntilMillis = nowMillis + SHOWN_MILLIS;
-            now.uncoveredIndex = Long.MAX_VALUE;
-            now.uncoveredMillis = 0;
             saveSummary();
-        } else if (!appliesAt(nowMillis) && (now.unused == 0 || hasNoneUntil(now.shownUntilMillis, effects))) {
+        } else if (!appliesAt(nowMillis) && (!now.expectsAny() || hasNoneUntil(now.shownUntilMillis, effects))) {
             sweep(now);
         }
     }
@@ -420,6 +465,7 @@ public final class ListedOutcomes {
     private void sweep(OutcomeSummary now) {
         now.active = !rows.sweep(row -> now.unused -= OutcomeRows.hasKind(row.key(), UNREPEATED) ? 1 : 0);
         now.spanMillis = 0;
+        now.cover();
         saveSummary();
     }
 

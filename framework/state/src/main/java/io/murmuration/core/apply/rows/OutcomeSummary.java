@@ -90,6 +90,9 @@ final class OutcomeSummary {
     }
 
     void begin(UndoneTime undone, long nowMillis) {
+        if (hasExpired()) {
+            cover();
+        }
         active = true;
         standing = Verdict.ASK;
         cut = Math.max(cut, undone.cut());
@@ -124,6 +127,16 @@ final class OutcomeSummary {
         uncoveredIndex = Math.min(uncoveredIndex, cut + 1);
         uncoveredMillis = Math.max(uncoveredMillis, millis);
         spanMillis = Math.max(spanMillis, millis);
+    }
+
+    void cover() {
+        uncoveredIndex = Long.MAX_VALUE;
+        uncoveredMillis = 0;
+    }
+
+    /** Whether an effect that comes late may still be a repetition. */
+    boolean expectsAny() {
+        return unused > 0 || uncoveredIndex < Long.MAX_VALUE;
     }
 
     /** What would let the list go on in another group. */

@@ -39,21 +39,23 @@ public final class WorkRoots {
      *
      * @param index the entry of the command, or 0
      * @param clockIndex the last entry that has postponed the work to a time of the wall clock, or 0
+     * @param startMillis the elapsed time from which the undone time counts for this work, if that is later than for
+     *     the whole group, or 0. It does not pass while the work waits
      */
-    public record Root(Kind kind, long index, long clockIndex) {
+    public record Root(Kind kind, long index, long clockIndex, long startMillis) {
         /** It has no row. */
-        public static final Root BACKUP = new Root(Kind.BACKUP, 0, 0);
+        public static final Root BACKUP = new Root(Kind.BACKUP, 0, 0, 0);
 
-        /** The root of the command in an entry. */
-        public static Root ofCommand(@Nullable Source source, long index) {
+        /** The root of the command in an entry. How much of the undone time its sender has used is unknown. */
+        public static Root ofCommand(@Nullable Source source, long index, long nowMillis) {
             if (!(source instanceof Source.Dependency sender)) {
-                return new Root(Kind.CALLER, index, 0);
+                return new Root(Kind.CALLER, index, 0, 0);
             }
             return switch (sender.origin()) {
-                case UNKNOWN -> new Root(Kind.OTHER_SHARD, index, 0);
-                case BACKUP -> new Root(Kind.RELAYED, index, 0);
-                case POSTPONED -> new Root(Kind.RELAYED, index, index);
-                case CALLER -> new Root(Kind.CALLER, index, 0);
+                case UNKNOWN -> new Root(Kind.OTHER_SHARD, index, 0, 0);
+                case BACKUP -> new Root(Kind.RELAYED, index, 0, nowMillis);
+                case POSTPONED -> new Root(Kind.RELAYED, index, index, nowMillis);
+                case CALLER -> new Root(Kind.CALLER, index, 0, 0);
             };
         }
 
@@ -86,7 +88,7 @@ public final class WorkRoots {
     }
 
     private static Root read(RowInput in) {
-        return new Root(KINDS.get((int) in.number()), in.number(), in.number());
+        return new Root(KINDS.get((int) in.number()), in.number(), in.number(), in.number());
     }
 
     private static byte[] timerRow(String key) {
@@ -126,7 +128,7 @@ public final class WorkRoots {
 
     private void scheduled(long index, Root root, Action.Schedule timer) {
         if (timer.at() != null && !timer.delay().isZero()) {
-            rows.put(timerRow(timer.key()), valueOf(new Root(root.kind(), root.index(), index), 1));
+            rows.put(timerRow(timer.key()), valueOf(new Root(root.kind(), root.index(), index, root.startMillis()), 1));
         } else if (root.equals(Root.BACKUP)) {
             rows.delete(timerRow(timer.key()));
         } else {
@@ -154,6 +156,7 @@ public final class WorkRoots {
                 .number(KINDS.indexOf(root.kind()))
                 .number(root.index())
                 .number(root.clockIndex())
+                .number(root.startMillis())
                 .number(pending)
                 .finish();
     }
