@@ -206,6 +206,7 @@ final class DeliveredEffects implements Closeable {
             long horizon = Math.max(0, since) + CLOCK_MILLIS;
             long after =
                     sinceCut(end == null ? ends.values().iterator().next() : end, now.elapsedMillis(), now.millis());
+            spanMillis = Math.max(spanMillis, after);
             boolean held = later.isHeld(HeldWork.EFFECTS);
             if (replay.state().managed().effects.count() > 0) {
                 lines.postpone("", new Work(after, interval, 0, horizon, held).note());

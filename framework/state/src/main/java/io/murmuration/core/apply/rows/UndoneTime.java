@@ -4,7 +4,7 @@ package io.murmuration.core.apply.rows;
  * The time that a restore has undone in a shard, and what the archive lacks of it. Durations count from the cut.
  *
  * @param cut the last index that the backup has
- * @param spanMillis until the last listed effect of any shard, because a shard may only relay its cause
+ * @param spanMillis until the longest log ends, because one shard may cause the effect of another whose time stalls
  * @param uncoveredMillis until when the old service may have done work that the archive lacks, or -1
  * @param unheldMillis from when it may do such work for as long as it runs, or {@link Long#MAX_VALUE} if it is held
  * @param clockMillis the wall clock at the cut
