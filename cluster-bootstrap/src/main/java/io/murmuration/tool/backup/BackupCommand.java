@@ -45,9 +45,9 @@ public final class BackupCommand extends BackupTaker {
     }
 
     @Override
-    void taken(BackupManifest manifest) {
+    void taken(BackupManifest manifest, List<String> warnings) {
         output.line("Wrote %s: %s as a consistent cut, %,d bytes.", out, manifest.describe(), manifest.bytes());
-        output.document(manifest.json().put("directory", out.toString()).put("bytes", manifest.bytes()));
+        report(manifest.json().put("directory", out.toString()).put("bytes", manifest.bytes()), warnings);
     }
 
     @Override
@@ -55,6 +55,10 @@ public final class BackupCommand extends BackupTaker {
         output.line("Wrote %s: group %s at index %d, %,d bytes.", out, info.group(), info.index(), info.bytes());
         ObjectNode result = Output.object().put("file", out.toString());
         BackupManifest.put(result, info);
+        report(result, warnings);
+    }
+
+    private void report(ObjectNode result, List<String> warnings) {
         warnings.forEach(result.putArray("warnings")::add);
         warnings.forEach(warning -> output.progress("Warning: " + warning));
         output.document(result);

@@ -1,5 +1,6 @@
 package io.murmuration.tool.backup;
 
+import io.murmuration.BackupInfo;
 import io.murmuration.data.archive.ArchivePaths;
 import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.CommandException;
@@ -15,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -110,6 +112,30 @@ public final class BackupDirectory implements Closeable {
                 Files.createTempFile(files, "", ".partial"),
                 BackupManifest.file(directory, id, group),
                 StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** Moves the directory's backup into a subdirectory unless the new one continues it, and returns that. */
+    Optional<Path> keepEarlier(BackupManifest later) throws IOException {
+        Path manifest = directory.resolve(BackupManifest.FILE);
+        if (!Files.exists(manifest)) {
+            return Optional.empty();
+        }
+        BackupManifest earlier = BackupManifest.read(directory);
+        Path earlierFiles = directory.resolve(BackupManifest.FILES_PREFIX + earlier.id());
+        Path first =
+                BackupManifest.file(directory, id, later.groups().getFirst().group());
+        if (!Files.isDirectory(earlierFiles) || EarlierBackup.isContinued(shardsOf(earlier), shardsOf(later), first)) {
+            return Optional.empty();
+        }
+        Path kept = Files.createDirectory(directory.resolve(EarlierBackup.newName()));
+        BackupFiles.force(Files.copy(manifest, kept.resolve(BackupManifest.FILE)));
+        Files.move(earlierFiles, kept.resolve(earlierFiles.getFileName()));
+        BackupFiles.forceDirectory(kept);
+        return Optional.of(kept);
+    }
+
+    private static List<BackupInfo> shardsOf(BackupManifest manifest) {
+        return manifest.groups().subList(0, manifest.groups().size() - 1);
     }
 
     /** Makes this the directory's backup. Its files must have been fsynced. */

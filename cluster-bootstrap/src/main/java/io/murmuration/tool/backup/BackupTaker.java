@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -59,7 +60,7 @@ public abstract class BackupTaker extends RemoteCommand {
         return false;
     }
 
-    void taken(BackupManifest manifest) {}
+    void taken(BackupManifest manifest, List<String> warnings) {}
 
     void taken(BackupInfo info, List<String> warnings) {}
 
@@ -167,7 +168,7 @@ public abstract class BackupTaker extends RemoteCommand {
         } finally {
             ended.complete(true);
         }
-        taken(manifest);
+        taken(manifest, backup.warnings());
     }
 
     private void backUpGroup(List<NodeClient> nodes, Path out) throws IOException {
@@ -178,12 +179,17 @@ public abstract class BackupTaker extends RemoteCommand {
         try {
             Target target = locate(nodes);
             BackupInfo info = fetch(target, partial);
+            List<String> warnings = new ArrayList<>(warnings(target));
+            Path kept = EarlierBackup.keepFile(file, info, partial);
+            if (kept != null) {
+                warnings.add(EarlierBackup.warning(kept));
+            }
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
             BackupFiles.forceDirectory(Objects.requireNonNull(file.getParent()));
             if (keeps()) {
                 BackupFiles.reportStored(target.node(), List.of(info), output);
             }
-            taken(info, warnings(target));
+            taken(info, warnings);
         } finally {
             Files.deleteIfExists(partial);
         }

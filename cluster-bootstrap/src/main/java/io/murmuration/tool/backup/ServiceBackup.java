@@ -35,6 +35,7 @@ final class ServiceBackup {
     private final List<NodeClient> nodes;
     private final String service;
     private final Duration lease;
+    private final List<String> warnings = new ArrayList<>();
     private volatile boolean canceled;
 
     ServiceBackup(BackupTaker command, List<NodeClient> nodes, String service, Duration lease) {
@@ -75,12 +76,17 @@ final class ServiceBackup {
             infos.add(map);
             BackupManifest manifest = new BackupManifest(
                     directory.id(), service, described.value().replicationFactor(), infos);
+            directory.keepEarlier(manifest).map(EarlierBackup::warning).ifPresent(warnings::add);
             directory.complete(manifest);
             if (command.keeps()) {
                 downloads.reportStored(infos, command.output);
             }
             return manifest;
         }
+    }
+
+    List<String> warnings() {
+        return warnings;
     }
 
     private Response<ServicePlacement> describe(NodeClient node) {

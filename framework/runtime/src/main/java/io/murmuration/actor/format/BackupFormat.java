@@ -103,6 +103,13 @@ public final class BackupFormat {
         }
     }
 
+    /** Reads only the header of a file, so the rest may be damaged. */
+    public static BackupInfo describe(Path file) throws IOException {
+        try (InputStream in = open(file)) {
+            return header(in, file).info();
+        }
+    }
+
     /** Opens a file that {@link #read} has checked, at the first byte of its snapshot. */
     public static InputStream openSnapshot(Path file) throws IOException {
         InputStream in = open(file);
