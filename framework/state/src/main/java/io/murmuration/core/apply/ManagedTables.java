@@ -147,11 +147,12 @@ public final class ManagedTables {
      * entity, which fires first instead. If the entity's timers cannot be found, as in a plain state, all of them wait.
      */
     public ManagedState.@Nullable Timer dueOnClock(long clockMillis) {
+        ManagedState.Timer first = timers.firstOnClock();
         ManagedState.Timer next = timers.firstOnClock(firesFromMillis(clockMillis));
-        if (next == null || next.dueMillis() > clockMillis) {
+        if (first == null || next == null || next.dueMillis() > clockMillis) {
             return null;
         }
-        if (hold.releasesLateTimers() || !hasImplausibleTimer(clockMillis)) {
+        if (next.dueMillis() == first.dueMillis()) {
             return next;
         }
         return timers instanceof RowTimers ofEntities ? ofEntities.firstOnClockBeside(next) : null;
