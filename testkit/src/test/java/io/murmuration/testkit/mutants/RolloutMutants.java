@@ -12,6 +12,7 @@ final class RolloutMutants {
 
     private static final String RELEASES = "core/log/MemberReleases.java";
     private static final String BAD = "io.murmuration.testkit.sim.scenario.BadReleaseTest#";
+    private static final String PLAIN = "io.murmuration.testkit.sim.scenario.PlainRetentionTest#";
 
     private RolloutMutants() {}
 
@@ -65,6 +66,15 @@ final class RolloutMutants {
                 Mutant.of("canary trims the feed", SOURCE, "consumers miss events after a rollback")
                         .patch("core/apply/AppliedState.java", "hasOtherFacts() ?", "hasOtherRelations() ?")
                         .caughtByUnitTest(BAD + "eventsAreKeptUntilAllVotersHaveTheShorterRetention"),
+                Mutant.of("plain canary shortens the retention", SOURCE, "retries are applied again after a rollback")
+                        .patch("core/apply/leader/LeaderTasks.java", "voters != null && voters.keepsKeys()", "false")
+                        .caughtByUnitTest(PLAIN + "aCanaryDropsNoKeys"),
+                Mutant.of("plain canary trims in its replay", SOURCE, "consumers miss events after a rollback")
+                        .patch(
+                                "core/apply/leader/VoterRetentions.java",
+                                "suspendLimits(!known)",
+                                "suspendLimits(false)")
+                        .caughtByUnitTest(PLAIN + "aCanaryDropsNoEvents"),
                 Mutant.of("idle group has no decoders", SOURCE, "a canary refuses the majority's commands")
                         .patch("core/log/MemberReleases.java", " || majority.contains(peer.node())", "")
                         .caughtByUnitTest(
