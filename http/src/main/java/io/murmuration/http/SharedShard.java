@@ -7,7 +7,6 @@ import io.murmuration.FeedException;
 import io.murmuration.actor.feed.ClientFeed;
 import io.murmuration.actor.feed.FeedCursor;
 import io.murmuration.codec.ValueJson;
-import io.murmuration.core.apply.feed.FeedOrigin;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.http.json.FeedJson;
 import io.murmuration.machine.internal.ApplicationErrors;
@@ -67,12 +66,9 @@ final class SharedShard {
     CompletableFuture<Void> learnLevel() {
         return allowsHomes()
                 ? CompletableFuture.completedFuture(null)
-                : feed.access()
-                        .readFeed(number, FeedOrigin.QUERY, LEVEL_TIMEOUT)
-                        .thenAccept(
-                                answer -> featureLevel = FeedOrigin.of(answer).featureLevel())
-                        .exceptionally(unavailable -> null)
-                        .toCompletableFuture();
+                : feed.featureLevel(number, LEVEL_TIMEOUT)
+                        .thenAccept(level -> featureLevel = level)
+                        .exceptionally(unavailable -> null);
     }
 
     /** The latest known offset, or after a failure a value that equals no earlier one. */
