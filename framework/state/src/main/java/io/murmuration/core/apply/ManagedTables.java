@@ -144,7 +144,7 @@ public final class ManagedTables {
 
     /**
      * The timer with a wall-clock time that an entry fires at this time, or null. None overtakes a late one of its own
-     * entity, which fires first instead. If the entity's timers cannot be found, as in a plain state, all of them wait.
+     * entity, which fires first instead. A plain state has no entities, so all its timers wait.
      */
     public ManagedState.@Nullable Timer dueOnClock(long clockMillis) {
         ManagedState.Timer first = timers.firstOnClock();

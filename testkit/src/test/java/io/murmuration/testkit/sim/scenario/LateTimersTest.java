@@ -57,6 +57,24 @@ final class LateTimersTest {
         assertThat(fired("c")).isEqualTo("start ");
     }
 
+    @Test
+    void anEntityWithManyTimersKeepsItsOrderAndHoldsUpNoOther() {
+        plan("a", "start", 1);
+        plan("many", "start", 2);
+        plan("many", "end", 8);
+        for (int count = 0; count < 300; count++) {
+            plan("many", "later" + count, 20);
+        }
+        plan("c", "start", 9);
+
+        group.nodes().forEach(node -> node.clock().jump(10 * DAY));
+        group.pass(8_000);
+
+        assertThat(fired("c")).isEqualTo("start ");
+        assertThat(fired("many")).isEqualTo("start end ");
+        assertThat(fired("a")).isEmpty();
+    }
+
     private void plan(String diary, String name, int days) {
         Plan plan = new Plan(diary, name, group.leader().wallMillis() + days * DAY);
         assertThat(group.ask(group.leader(), plan).failure).isNull();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * fire and starts another, so no entry rewrites an unbounded number of rows.
  */
 public final class RowTimers implements Timers {
-    /** How many timers of its entity are read to fire one while others are late. Replay depends on it. */
+    /** With more timers than this, an entity's earliest is sought among the late ones instead of among its own. */
     private static final int BESIDE_MAX = 256;
 
     private final ManagedRows rows;
@@ -203,17 +203,20 @@ public final class RowTimers implements Timers {
         return onClock.dueFrom(fromMillis, clockMillis, countMax);
     }
 
-    /** The earliest timer with a wall-clock time of the entity that has this one, or null if it has too many. */
-    public @Nullable Timer firstOnClockBeside(Timer timer) {
+    /** The earliest timer with a wall-clock time of the entity that has this one. */
+    public Timer firstOnClockBeside(Timer timer) {
         TimerKey key = TimerKey.of(timer.key());
         if (key == null) {
             return timer;
         }
         List<Timer> own = new ArrayList<>(List.of(timer));
         String prefix = TimerKey.prefix(key.kind(), key.entity());
-        return scanPrefix(prefix, BESIDE_MAX, each -> own.add(each) && own.size() <= BESIDE_MAX + 1)
-                ? null
-                : own.stream().filter(Timer::isOnClock).min(FIRING_ORDER).orElseThrow();
+        if (!scanPrefix(prefix, BESIDE_MAX, each -> own.add(each) && own.size() <= BESIDE_MAX + 1)) {
+            return own.stream().filter(Timer::isOnClock).min(FIRING_ORDER).orElseThrow();
+        }
+        Row first = rows.scan(
+                onClock.prefix(), onClock.prefix(), row -> !timerOf(row).key().startsWith(prefix));
+        return first == null ? timer : timerOf(first);
     }
 
     /** Visits the timers that are due within a time, unless they are set aside. The visitor must change no timer. */
