@@ -90,7 +90,9 @@ final class NeighborsTest {
             post(group, "ann/second", "", 1);
             try (EventReader ann = new EventReader(server, "/posts?after=" + id, ANN)) {
                 assertThat(ann.keys(1)).containsExactly("ann/second");
-                assertThat(Wire.get(server.port(), "/posts?after=" + id, BOB).status())
+                String withoutPartition = id.substring(0, id.indexOf('~'));
+                assertThat(Wire.get(server.port(), "/posts?after=" + withoutPartition, BOB)
+                                .status())
                         .isEqualTo(410);
             }
             post(group, "bob", "x".repeat(8_000), 10);

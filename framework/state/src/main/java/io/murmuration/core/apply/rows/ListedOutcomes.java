@@ -215,7 +215,7 @@ public final class ListedOutcomes {
 
     /**
      * What another shard is told with a command. That shard takes work of the backup to be within the undone time, and
-     * counts that time anew. The expiry ends this for work that goes back and forth.
+     * counts that time again. The expiry ends this for work that goes back and forth.
      */
     public Source.Origin originOf(Effect sent) {
         if (!isActive()) {
