@@ -75,6 +75,13 @@ final class LeadershipMutants {
                                 "state.stalls.healthy(now),")
                         .caughtByUnitTest("io.murmuration.core.election.TransferCoordinatorTest"
                                 + "#stoppingFollowerReportsUnhealthySoThatItIsNotChosen"),
+                Mutant.of("late GivenUp cancels the next transfer", "thesis 3.10", "commands wait for no successor")
+                        .patch(
+                                "core/election/TransferCoordinator.java",
+                                "level && !campaigns",
+                                "level && level.to().equals(successor)")
+                        .caughtByUnitTest(
+                                SUCCESSIONS + "successorIsToldToCampaignAlthoughLogGaveUpAnEarlierOneAfterTheChoice"),
                 Mutant.of("transfer without catch-up", "thesis 3.10", "a node that lacks entries is asked to campaign")
                         .patch(
                                 "core/log/LeadershipTransfer.java",

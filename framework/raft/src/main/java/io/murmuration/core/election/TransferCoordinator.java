@@ -196,7 +196,8 @@ final class TransferCoordinator {
     void step(HandOverStep step, long now) {
         if (step instanceof HandOverStep.Wanted wanted) {
             wanted(wanted, now);
-        } else if (step instanceof HandOverStep.Level level && level.to().equals(successor)) {
+        } else if (step instanceof HandOverStep.Level level && !campaigns) {
+            // Log holds commands back for this voter, even if its GivenUp for an earlier one has crossed the choice.
             campaign(level.to(), now);
         } else if (step instanceof HandOverStep.Yielding known) {
             yielding = known.voters();

@@ -94,6 +94,16 @@ final class TransferCoordinatorTest {
     }
 
     @Test
+    void successorIsToldToCampaignAlthoughLogGaveUpAnEarlierOneAfterTheChoice() {
+        beats.pass(T, well(), N2_WELL);
+        assertThat(rig.election.retire(rig.now)).containsExactly(says(new Chosen(N2)));
+
+        step(new GivenUp());
+
+        assertThat(step(new Level(N2))).containsExactly(TELL_N2);
+    }
+
+    @Test
     void leaderRepeatsCampaignNowForAtMostOneElectionTimeout() {
         beats.pass(T, well(), N2_WELL);
         step(new Wanted("n2"));
@@ -105,12 +115,13 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void onlyTheChosenTargetReceivesCampaignNow() {
+    void oneVoterAtATimeIsToldToCampaignAndOnlyInTheCurrentTerm() {
         beats.pass(T, well(), N2_WELL, Says.well(N3, END));
         step(new Wanted("n2"));
 
-        assertThat(step(new Level(N3))).isEmpty();
         assertThat(rig.election.handOver(2, new Level(N2), rig.now)).isEmpty();
+        assertThat(step(new Level(N2))).containsExactly(TELL_N2);
+        assertThat(step(new Level(N3))).isEmpty();
     }
 
     @Test
