@@ -141,8 +141,8 @@ public record Applied<S, R>(
      * delay, it is not postponed by an outage.
      *
      * <p>If such a timer is more than seven days late, the clock may be wrong, so it waits until an operator runs
-     * {@code murmuration release}, or a later one of its entity is due. Below feature level 8, the time is stored as a
-     * delay.
+     * {@code murmuration release}, or a later one of its entity is due. In a plain state, later ones wait with it.
+     * Below feature level 8, the time is stored as a delay.
      *
      * @param key identifies the timer, as for {@link #schedule}
      * @param at the time, rounded up to milliseconds; one that has passed means as soon as possible
