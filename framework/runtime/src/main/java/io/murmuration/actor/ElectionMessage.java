@@ -64,8 +64,14 @@ public sealed interface ElectionMessage
      * Machine's reply to {@link MachineMessage.HealthProbe}.
      *
      * @param applied the last applied index
+     * @param hasState false while it waits for another member's state
      */
-    record MachineHealth(long applied) implements Local {}
+    record MachineHealth(long applied, boolean hasState) implements Local {
+        /** The reply of a Machine that has a state. */
+        public MachineHealth(long applied) {
+            this(applied, true);
+        }
+    }
 
     /**
      * A heartbeat or heartbeat reply that arrived in a batch with those of other groups. A reply to it is batched too.

@@ -8,6 +8,7 @@ final class StallMutants {
     private static final String TRANSFER = "core/election/TransferCoordinator.java";
 
     private static final String FULL_LOG = "io.murmuration.testkit.sim.flow.FailingSnapshotsTest#";
+    private static final String FIT = "io.murmuration.core.election.FitToLeadTest#";
     private static final String SLOW = "io.murmuration.testkit.sim.load.SlowLeaderTest#";
     private static final String STARVED = "io.murmuration.actor.driver.StarvedElectionTest#";
 
@@ -21,6 +22,16 @@ final class StallMutants {
                 Mutant.of("full logs pass the leadership on", "stalls", "the leadership never settles")
                         .patch(TRANSFER, "state.markUnfit(state, \"its log stayed full\", now);", "")
                         .caughtByUnitTest(FULL_LOG + "leadersWhoseLogsAreAllFullGiveWayRarely"),
+                Mutant.of("full log waits for a fit voter", "stalls", "all commands fail while the others are unfit")
+                        .patch(TRANSFER, "Peer to = pauses", "Peer to = true")
+                        .caughtByUnitTest(FIT + "aLeaderWhoseLogStaysFullKeepsTryingAnUnfitVoterThatCouldServe"),
+                Mutant.of("full logs try unfit voters without a pause", "stalls", "the leadership never settles")
+                        .patch(TRANSFER, "Peer to = pauses", "Peer to = false")
+                        .caughtByUnitTest(
+                                FIT + "anUnfitVoterThatKeepsReturningTheLeadershipToAFullLogGetsItEverMoreRarely"),
+                Mutant.of("leader without a state waits for a stall", "stalls", "no caller is answered for 4 T")
+                        .patch(TRANSFER, "return !state.machineHasState", "return false")
+                        .caughtByUnitTest(FIT + "aLeaderWithoutAStateGivesWayAtOnceToAVoterThatCouldServe"),
                 Mutant.of("costly folds keep their leader", "stalls", "one slow node refuses most commands")
                         .patch(TRANSFER, "trySuccessor(slow, now);", "")
                         .caughtByUnitTest(SLOW + "aLeaderThatHasAlwaysBeenSlowGivesWay"),

@@ -231,6 +231,11 @@ public final class Election {
         state.stalls.machineIsNotFolding(now);
     }
 
+    /** Takes whether the Machine has a state, or waits for another member's. Called before {@code machinePulse}. */
+    public void machineHasState(boolean hasState) {
+        state.machineHasState = hasState;
+    }
+
     /** Takes the index up to which the log is on this node's disk. Called before {@code logPulse}. */
     public void logIsDurable(long index) {
         state.stalls.durableIs(index);

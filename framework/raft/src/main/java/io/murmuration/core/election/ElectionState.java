@@ -36,6 +36,11 @@ final class ElectionState {
     /** The commit index at which this node last gave way to a {@link SuccessorRule#bridge}. Outlasts the term. */
     long bridgedAt = -1;
 
+    /** The pause after this node gave way for a full log, in which only a fit voter is tried. Outlasts the term. */
+    long fullLogPause;
+
+    long fullLogAt;
+
     /** The current configuration, as last reported by Log. */
     Members members = Members.NONE;
     /** Whether Log has reported the configuration since this Election started. */
@@ -49,6 +54,8 @@ final class ElectionState {
     boolean retiring;
     /** Only an AppendEntries ends this, and a quiescent leader sends none. */
     boolean logIsStarting;
+    /** A replica without a state still campaigns, because no other voter may have its log. */
+    boolean machineHasState = true;
     /** Whether this node is drained, so that its priority counts as 0. */
     boolean prioritySuspended;
 

@@ -32,6 +32,7 @@ final class TransferCoordinator {
     private static final int STEADY_TIMEOUTS = 2;
 
     private static final int PAUSE_DOUBLINGS_MAX = 6;
+    private static final int FULL_LOG_DOUBLINGS_MAX = 4;
 
     private final ElectionState state;
     private final LongFunction<Collection<VoterStatus>> voters;
@@ -62,6 +63,8 @@ final class TransferCoordinator {
 
     private boolean leaving;
     private boolean stuckReported;
+    /** Whether this leader has tried to give way for a full log. It repeats a failed transfer without a pause. */
+    private boolean leavesFullLog;
 
     /** The commit index at which it was last reported that nothing commits. */
     private long greyAt = -1;
@@ -355,7 +358,11 @@ final class TransferCoordinator {
                 giveWay(ahead, now);
             }
         } else if (ready != null) {
-            reportStuck("This node is still applying the log from before its election.", ready);
+            reportStuck(
+                    state.machineHasState
+                            ? "This node is still applying the log from before its election."
+                            : "This node has no state, and waits for another member's snapshot.",
+                    ready);
             giveWay(ready, now);
         } else if (fit != null && (folds || state.stalls.diskCrawls(now))) {
             String crawl = folds ? "its folds were slow" : "its disk fell behind the quorum";
@@ -377,14 +384,31 @@ final class TransferCoordinator {
         }
     }
 
+    /** A voter may be unfit because its log is full too, so this node tries such voters ever more rarely. */
     private void leaveFullLog(long now) {
-        Peer fit = fitVoter(now);
-        if (fit != null && successor == null) {
-            state.warn("This node refuses all commands, because its log is full and no snapshot has made room. Check"
-                    + " why its snapshots fail or are slow. " + whoTakesOver(fit));
-            state.markUnfit(state, "its log stayed full", now);
-            giveWay(fit, now);
+        boolean pauses = !leavesFullLog && state.fullLogPause > 0 && now - state.fullLogAt < state.fullLogPause;
+        Peer to = pauses
+                ? fitVoter(now)
+                : SuccessorRule.best(
+                                voters.apply(now),
+                                voter -> voter.standing() != Standing.BEHIND && !yielding.contains(voter.peer()))
+                        .orElse(null);
+        if (to == null || successor != null) {
+            return;
         }
+        if (!leavesFullLog) {
+            leavesFullLog = true;
+            state.fullLogPause = Fitness.nextPause(
+                    Fitness.UNFIT_TIMEOUTS * state.timeout,
+                    FULL_LOG_DOUBLINGS_MAX,
+                    state.fullLogPause,
+                    now - state.fullLogAt - state.fullLogPause);
+        }
+        state.fullLogAt = now;
+        state.warn("This node refuses all commands, because its log is full and no snapshot has made room. Check"
+                + " why its snapshots fail or are slow. " + whoTakesOver(to));
+        state.markUnfit(state, "its log stayed full", now);
+        giveWay(to, now);
     }
 
     /** A node whose own timers are late is short of CPU, which may pass, or be the same on the others. */
@@ -415,11 +439,14 @@ final class TransferCoordinator {
         }
     }
 
-    /** Votes compare only logs, so a node can win before it has applied its log. Its progress hides that stall. */
+    /**
+     * Votes compare only logs, so a node can win before it has applied its log. Its progress hides that stall. One
+     * without a state gets no time to catch up.
+     */
     private boolean replays(long now) {
-        return state.stalls.applied() < inherited
-                && state.stalls.appliedAsOf(now) - electedAt
-                        >= StallDetector.STALL_TIMEOUTS * (state.timeout + state.allowance);
+        long grace = StallDetector.STALL_TIMEOUTS * (state.timeout + state.allowance);
+        return !state.machineHasState
+                || (state.stalls.applied() < inherited && state.stalls.appliedAsOf(now) - electedAt >= grace);
     }
 
     /** The successor of a leader with a full disk or an unfit release. The voters have T to announce the same. */

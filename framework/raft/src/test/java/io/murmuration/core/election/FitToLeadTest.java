@@ -287,6 +287,57 @@ final class FitToLeadTest {
     }
 
     @Test
+    void aLeaderWithoutAStateGivesWayAtOnceToAVoterThatCouldServe() {
+        leader.election.machineHasState(false);
+        beats.pass(T, applied(0), new Says(N2, END, 0, true, 0));
+        assertThat(chosen()).isEmpty();
+
+        beats.pass(T, applied(0), new Says(N2, END, 0, true, 0), new Says(N3, new EntryId(10, 1), 10, true, 0));
+        assertThat(chosen()).containsExactly(N3);
+        assertThat(beats.only(Effect.Warn.class).get(0).what()).startsWith("This node has no state");
+    }
+
+    @Test
+    void aLeaderWhoseLogStaysFullPrefersAFitVoter() {
+        assertThat(logStaysFull(N2_UNFIT, N3_FIT)).containsExactly(N3);
+    }
+
+    @Test
+    void aLeaderWhoseLogStaysFullKeepsTryingAnUnfitVoterThatCouldServe() {
+        Says behind = new Says(N3, END, 3, true, 0);
+        assertThat(logStaysFull(N2_UNFIT, behind)).containsExactly(N2);
+        assertThat(logStaysFull(N2_UNFIT, behind)).containsExactly(N2);
+
+        leader.election.handOver(1, new HandOverStep.Yielding(List.of(N2)), leader.now);
+        assertThat(logStaysFull(N2_UNFIT, behind)).isEmpty();
+    }
+
+    @Test
+    void aLeaderWhoseLogStaysFullGivesWayBelowLevelEight() {
+        leader.members = Rig.THREE;
+        leader.election.membersChanged(Rig.THREE, true, leader.now);
+
+        assertThat(logStaysFull(N3_FIT)).containsExactly(N3);
+    }
+
+    @Test
+    void anUnfitVoterThatKeepsReturningTheLeadershipToAFullLogGetsItEverMoreRarely() {
+        int transfers = 0;
+        for (int timeouts = 0; timeouts < 500; timeouts += 10) {
+            if (!logStaysFull(N3_UNFIT).isEmpty()) {
+                transfers++;
+                leader.receivesAndSettles(N3, new Heartbeat(leader.term() + 1, 1));
+                leader.settle(leader.runsFor(T.multipliedBy(3)));
+                leader.standsUntilCandidate();
+                leader.receives(N2, new VoteReply(leader.term(), true));
+            }
+        }
+
+        assertThat(transfers).as("after pauses of 60, 120 and 240 T").isEqualTo(4);
+        assertThat(logStaysFull(N3_FIT)).containsExactly(N3);
+    }
+
+    @Test
     void aSlowLeaderStaysWhileNoVoterIsFit() {
         slowFolds(20, N3_UNFIT);
 
@@ -379,6 +430,15 @@ final class FitToLeadTest {
             leader.receivesAndSettles(N3, new Heartbeat(2, round));
         }
         assertThat(node.isFit(leader.now)).isTrue();
+    }
+
+    /** Returns the successor, if any, that is chosen when Log reports this after 10 T. */
+    private List<Peer> logStaysFull(Says... voters) {
+        beats.pass(T.multipliedBy(10), applied(9), voters);
+        List<Effect> effects = leader.election.handOver(leader.term(), new HandOverStep.LogStaysFull(), leader.now);
+        return Rig.only(Effect.HandOver.class, effects).stream()
+                .map(effect -> ((Chosen) effect.step()).to())
+                .toList();
     }
 
     private List<Effect> foldsStayCostly() {

@@ -184,6 +184,7 @@ public final class ElectionDriver implements Effect.Port {
             core.logIsStarting(m.starting());
             return core.logPulse(m.last(), m.commit(), m.writing(), m.written(), now);
         } else if (message instanceof ElectionMessage.MachineHealth m) {
+            core.machineHasState(m.hasState());
             return core.machinePulse(m.applied(), now);
         } else if (message instanceof ElectionMessage.TransferStep m) {
             return core.handOver(m.term(), m.step(), now);

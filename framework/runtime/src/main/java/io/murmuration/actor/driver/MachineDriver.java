@@ -514,7 +514,7 @@ public final class MachineDriver implements Port {
 
     @Override
     public void pulse(long applied) {
-        host.toElection(new ElectionMessage.MachineHealth(applied));
+        host.toElection(new ElectionMessage.MachineHealth(applied, core.hasState()));
     }
 
     @Override
