@@ -205,7 +205,9 @@ final class MetricsClusterIT {
     @Test
     void boundsTheSeriesOfAThousandGroupsAndStillNamesAnUnhealthyOne() {
         Murmuration node = nodes.start(1, "n1", "-Dmurmuration.election-timeout=3s");
-        List<Replica<Long>> all = IntStream.range(0, 1_000)
+        add(node.start(nodes.group("g0")));
+        long ofTheNode = seriesWithoutGroup(nodes.await(1, "replicas role=leader", 1));
+        List<Replica<Long>> all = IntStream.range(1, 1_000)
                 .mapToObj(i -> node.start(nodes.group("g" + i)))
                 .toList();
         all.stream()
@@ -216,14 +218,20 @@ final class MetricsClusterIT {
         assertThat(healthy.value("asks_total outcome=ok")).isEqualTo(1_000);
         assertThat(healthy.select("* group=g999")).isEmpty();
 
-        var _ = all.get(999).ask(new MetricsNodes.Hang());
+        var _ = all.getLast().ask(new MetricsNodes.Hang());
 
         Scrape scrape = nodes.await(1, "findings group=g999 kind=stalled", 1);
         assertThat(scrape.value("replicas_with_finding kind=stalled")).isEqualTo(1);
         assertThat(scrape.value("replicas_omitted")).isEqualTo(900);
         assertThat(scrape.select("role")).hasSize(100);
-        assertThat(scrape.samples())
-                .hasSizeLessThanOrEqualTo(
-                        200 + 100 * 8 + scrape.select("findings").size());
+        assertThat(seriesWithoutGroup(scrape)).isEqualTo(ofTheNode);
+        assertThat(scrape.samples().size() - ofTheNode)
+                .isLessThanOrEqualTo(100 * 8 + scrape.select("findings").size());
+    }
+
+    private static long seriesWithoutGroup(Scrape scrape) {
+        return scrape.samples().stream()
+                .filter(sample -> !sample.labels().containsKey("group"))
+                .count();
     }
 }
