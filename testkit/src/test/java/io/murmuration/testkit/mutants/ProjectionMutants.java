@@ -29,6 +29,9 @@ final class ProjectionMutants {
                 Mutant.of("trimmed offset is trusted", SOURCE, "undone events are erased")
                         .patch(PLANNER, "&& !isOwn(offset)", "&& false")
                         .caughtByUnitTest(RULES + "undoneEventsOutlastTheRetention"),
+                Mutant.of("stopped shard trusts its tag", SOURCE, "the events that old copies have undone are erased")
+                        .patch(PLANNER, "!offset.equals(notes.reached())", "false")
+                        .caughtByUnitTest(RULES + "eventsThatOldCopiesHaveUndoneOutlastTheRetention"),
                 Mutant.of("restored record is trusted", SOURCE, "an unchecked target is current")
                         .patch("core/apply/feed/FeedRows.java", "each.restored()", "each")
                         .caughtByUnitTest(RULES + "aRestoredProjectionIsCurrentOnlyAfterItHasSeenItsTarget"),

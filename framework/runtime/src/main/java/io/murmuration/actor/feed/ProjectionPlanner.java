@@ -167,13 +167,21 @@ final class ProjectionPlanner {
             return gap(offset, "The target has refused an event.");
         }
         if (spec.loadsState() && !isOwn(offset)) {
-            return gap(offset, "The target may have events that a restore has undone.");
+            return gap(offset, "The target may have events that a restore or old data directories have undone.");
         }
-        return mayReset() ? refill(dropped(offset)) : gap(afterKept(offset), "It has fallen behind.");
+        // An owner that dies before its report leaves the same traces, so this is no reason to stop.
+        String doubt = offset.count() > known.count()
+                ? " If old copies of data directories were put back, the target may have events that they lack."
+                : "";
+        return mayReset() ? refill(dropped(offset) + doubt) : gap(afterKept(offset), "It has fallen behind." + doubt);
     }
 
     /** Whether an offset whose event is gone belongs to this history. */
     private boolean isOwn(FeedOffset offset) {
+        // Old copies of the data directories keep the group's tag, so only the stop recalls that the offset was lost.
+        if (notes.standing().needsOperator() && !offset.equals(notes.reached()) && !isJustRebuilt()) {
+            return false;
+        }
         return origin.history().canJudge(offset)
                 || notes.standing().isTrusted()
                 || (notes.standing() == Standing.RESTORED

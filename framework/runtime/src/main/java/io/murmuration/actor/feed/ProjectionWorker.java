@@ -223,6 +223,12 @@ final class ProjectionWorker<E> {
     }
 
     private void begin(TargetPositions found, FeedQuery.Presence presence, FeedOrigin origin) {
+        if (presence == FeedQuery.Presence.LOST
+                && notes.standing().isTrusted()
+                && notes.reached().equals(position.offset())) {
+            // This worker has outlived the return of old data directories, which have undone what it had reached.
+            notes = notes.withReached(ProjectionNotes.UNKNOWN);
+        }
         ProjectionPlanner.Plan plan = new ProjectionPlanner(spec, shard, report(initial), found, origin).plan(presence);
         ShardLayout own = ShardLayout.of(spec.feed().access());
         boolean upgraded = !spec.feed().access().isRemote() && origin.featureLevel() >= FeatureLevel.LOGGED_RESULTS;

@@ -285,6 +285,67 @@ final class ProjectionRulesTest {
     }
 
     @Test
+    void eventsThatOldCopiesHaveUndoneOutlastTheRetention() {
+        atBothLevels(() -> {
+            begin(STATE, "ab");
+            ScriptedShard copy = shard.copied();
+            publish("X");
+            runOn(copy);
+            assertStopped("abX", REBUILD, ACCEPT_GAP);
+            overtake("cde");
+            assertStopped("abX", REBUILD, ACCEPT_GAP);
+            assertThat(shard.record().failure()).contains("undone");
+            rebuild();
+            assertCurrent("abcde");
+        });
+    }
+
+    @Test
+    void aRemoteProjectionThatOutlivesTheReturnOfOldCopiesStaysStopped() {
+        shard.start("client", STATE, true, target);
+        publish("ab");
+        ScriptedShard copy = shard.copied();
+        publish("X");
+        shard.putBack(copy);
+        shard.run(TICKS);
+        assertStopped("abX", REBUILD, ACCEPT_GAP);
+        shard.publish("cde");
+        shard.dropEvents();
+        shard.run(TICKS);
+        assertStopped("abX", REBUILD, ACCEPT_GAP);
+        rebuild();
+        assertCurrent("abcde");
+    }
+
+    @Test
+    void anOvertakenTargetThatIsPastItsLastReportIsSaidToBeUnverified() {
+        begin(START, "ab");
+        ScriptedShard copy = shard.copied();
+        publish("X");
+        copy.publish("cde");
+        copy.dropEvents();
+        runOn(copy);
+        assertStopped("abX", ACCEPT_GAP);
+        assertThat(shard.record().failure()).contains("old copies");
+
+        resume(true);
+        overtake("f");
+        assertThat(shard.record().failure()).contains("fallen behind").doesNotContain("old copies");
+    }
+
+    @Test
+    void anOwnerThatDiesBeforeItsReportDoesNotPreventTheRefill() {
+        begin(STATE, "a");
+        shard.publish("b");
+        while (target.letters.equals("a")) {
+            shard.run(1);
+        }
+        assertThat(shard.record().count()).isOne();
+        overtake("c");
+        assertCurrent("abc");
+    }
+
+    @Test
     void undoneEventsAreKeptIfTheFeedTurnsOverBeforeTheProjectionStarts() {
         atBothLevels(() -> {
             begin(STATE, "ab");

@@ -79,7 +79,7 @@ final class ScriptedShard {
 
     private long ticks;
 
-    private final UUID id = UUID.randomUUID();
+    private UUID id = UUID.randomUUID();
     private final EntityStore store = new EntityStore(RowTable.empty(CODEC));
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final List<Runnable> waits = new ArrayList<>();
@@ -121,6 +121,24 @@ final class ScriptedShard {
         next.feed.fork(id, next.index);
         next.feed.restored();
         return next;
+    }
+
+    /** The group that copies of the data directories of this moment become, which keeps its id. */
+    ScriptedShard copied() {
+        ScriptedShard next = new ScriptedShard(level);
+        next.id = id;
+        next.store.replace(store.table());
+        next.state = state;
+        next.millis = millis;
+        next.index = index + 1_000;
+        return next;
+    }
+
+    /** Goes back to a copy, while the runners continue. */
+    void putBack(ScriptedShard copy) {
+        store.replace(copy.store.table());
+        state = copy.state;
+        feed.restored();
     }
 
     void add(Row row) {
