@@ -18,6 +18,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes one shard. Each transaction first compares and marks the shard's row of offsets, which also locks it, and
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * implicit one, therefore never stores the offset of events that were not applied.
  */
 final class JdbcTarget<E> implements Target<E> {
+    private static final Logger LOG = LoggerFactory.getLogger(Projection.class);
+
     private static final String CREATE = "CREATE TABLE IF NOT EXISTS murmuration_offsets (service VARCHAR(64) NOT NULL,"
             + " projection VARCHAR(64) NOT NULL, shard INTEGER NOT NULL, progress VARCHAR(255) NOT NULL,"
             + " PRIMARY KEY (service, projection, shard))";
@@ -64,6 +68,7 @@ final class JdbcTarget<E> implements Target<E> {
     private final int shard;
     private final Handlers<E> handlers;
     private final PostgresLocks locks;
+    private final PostgresVariables variables = new PostgresVariables();
 
     /** Why the handlers have last failed, which explains a mark that they have left. */
     private @Nullable Exception handlerFailure;
@@ -73,12 +78,12 @@ final class JdbcTarget<E> implements Target<E> {
     /** After a deadlock or serialization failure, the batches of the shards would conflict again and again. */
     private boolean takesTurns;
 
-    /** Whether a handler has left another schema or role. Each call then begins with those of the connection. */
+    /** Whether a handler has left another schema, role or variable. Each call then begins with those of the pool. */
     private boolean switchesSession;
 
     private boolean partial;
 
-    /** Rolls back a batch in which a call may have inherited the schema or role of an earlier one. */
+    /** Rolls back a batch in which a call may have inherited the schema, role or variables of an earlier one. */
     private static final class SessionSwitched extends Exception {
         private static final long serialVersionUID = 1;
     }
@@ -126,7 +131,21 @@ final class JdbcTarget<E> implements Target<E> {
                 position[0] = partial ? stored.substring(PARTIAL.length()) : stored;
             }
         });
+        readPolicies();
         return position[0];
+    }
+
+    /** A handler may set their variables through a function. Most name them, so a failure must not stop the shard. */
+    private void readPolicies() throws Exception {
+        try {
+            inTransaction(NETWORK_MILLIS, connection -> {
+                if (isPostgres(connection)) {
+                    variables.addFromPolicies(connection);
+                }
+            });
+        } catch (SQLException failure) {
+            LOG.debug("[{}/{}] cannot read the policies of row-level security", service, name, failure);
+        }
     }
 
     @Override
@@ -162,8 +181,9 @@ final class JdbcTarget<E> implements Target<E> {
             if (!move(connection, from, mark) && !(reset != null && move(connection, mark, mark))) {
                 throw unexpected(stored(connection, shard), from);
             }
-            PostgresSession session = isPostgres(connection) ? PostgresSession.of(connection) : null;
-            HandlerConnection lent = new HandlerConnection(connection, session != null);
+            List<String> known = variables.names();
+            PostgresSession session = isPostgres(connection) ? PostgresSession.of(connection, known) : null;
+            HandlerConnection lent = new HandlerConnection(connection, session != null, variables);
             // It costs a statement for each item. A failure may hide the switch that has caused it.
             boolean isolates = switchesSession || handlerFailure != null;
             try {
@@ -171,9 +191,10 @@ final class JdbcTarget<E> implements Target<E> {
                 handle(connection, lent, isolates ? session : null, reset, items);
                 lent.requireNoRefusedSql();
                 // These throw after an error that a handler has caught, whereas PostgreSQL's commit would succeed.
-                if (session != null && !session.equals(PostgresSession.of(connection))) {
+                if (session != null && !session.equals(PostgresSession.of(connection, variables.names()))) {
                     switchesSession = true;
-                    if (!isolates) {
+                    // Only a rollback brings back the pool's value of a variable that was not known.
+                    if (!isolates || !known.equals(variables.names())) {
                         throw new SessionSwitched();
                     }
                     execute(connection, "SET CONSTRAINTS ALL IMMEDIATE"); // Deferred triggers need the handler's.
@@ -188,10 +209,13 @@ final class JdbcTarget<E> implements Target<E> {
             }
         };
         int timeoutMillis = resets ? RESET_MILLIS : NETWORK_MILLIS;
-        try {
-            transact(timeoutMillis, batch);
-        } catch (SessionSwitched _) {
-            transact(timeoutMillis, batch);
+        while (true) {
+            try {
+                transact(timeoutMillis, batch);
+                return;
+            } catch (SessionSwitched _) {
+                // It recurs only for another variable, and their number is bounded.
+            }
         }
     }
 

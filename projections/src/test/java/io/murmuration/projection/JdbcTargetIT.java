@@ -104,6 +104,11 @@ final class JdbcTargetIT {
                 JdbcTargetIT.class.getClassLoader(),
                 new Class<?>[] {DataSource.class},
                 (proxy, method, given) -> DriverManager.getConnection(url));
+        return open(database, name, onItem, onReset);
+    }
+
+    private static Target<Integer> open(
+            DataSource database, String name, Handler<Integer> onItem, Handler<Integer> onReset) throws Exception {
         Target<Integer> target = new JdbcTarget<>(
                 database,
                 "orders",
@@ -192,6 +197,87 @@ final class JdbcTargetIT {
 
         assertThat(copied()).containsExactly(2, 2, 4);
         assertThat(sql("SELECT n FROM tenant.copied ORDER BY n")).containsExactly(1, 1, 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SET LOCAL app.tenant = 7",
+                "/* own */ set session \"App\".\"Tenant\" to 7",
+                "SET app.tenant = 7",
+                "SELECT pg_catalog.set_config( 'app.tenant', '7', true)",
+                "DO $$ BEGIN PERFORM set_config('app.tenant', '7', false); END $$"
+            })
+    void theVariableOfOneEventDoesNotHoldForTheNext(String change) throws Exception {
+        try (Connection pooled = DriverManager.getConnection(url)) {
+            run(pooled, "SET app.tenant = 5");
+            Target<Integer> target = open(
+                    poolOf(pooled),
+                    "copy",
+                    (connection, n) -> run(
+                            connection,
+                            (n % 2 == 1 ? change : "")
+                                    + "; INSERT INTO copied VALUES (current_setting('app.tenant')::int)"),
+                    null);
+
+            target.write("", "first", false, events(3));
+            target.write("first", "second", false, events(2));
+
+            assertThat(copied()).containsExactly(5, 5, 7, 7, 7);
+            assertThat(run(pooled, "SHOW app.tenant")).containsExactly("5");
+        }
+    }
+
+    private static DataSource poolOf(Connection only) {
+        ClassLoader loader = JdbcTargetIT.class.getClassLoader();
+        Object lent = Proxy.newProxyInstance(
+                loader,
+                new Class<?>[] {Connection.class},
+                (proxy, method, given) -> method.getName().equals("close") ? null : method.invoke(only, given));
+        return (DataSource)
+                Proxy.newProxyInstance(loader, new Class<?>[] {DataSource.class}, (proxy, method, given) -> lent);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"current_setting('app.tenant', true)", "tenant()"})
+    void theVariableOfAPolicyDoesNotHoldForTheNextEventHoweverItWasSet(String tenant) throws Exception {
+        sql("""
+                CREATE OR REPLACE FUNCTION tenant() RETURNS text LANGUAGE sql
+                  AS 'SELECT current_setting(''app.tenant'', true)';
+                CREATE OR REPLACE FUNCTION enter(text) RETURNS text LANGUAGE sql
+                  AS 'SELECT set_config(''app.tenant'', $1, true)';
+                INSERT INTO copied VALUES (7); GRANT ALL ON copied TO pg_monitor;
+                ALTER TABLE copied ENABLE ROW LEVEL SECURITY;
+                CREATE POLICY own ON copied USING (n::text = %s)""".formatted(tenant));
+        List<Object> visible = new ArrayList<>();
+        Target<Integer> target = open(
+                (connection, n) -> {
+                    if (n == 1) {
+                        visible.clear();
+                        run(connection, "SELECT enter('7')");
+                    }
+                    run(connection, "SET LOCAL ROLE pg_monitor");
+                    visible.addAll(run(connection, "SELECT count(*) FROM copied"));
+                },
+                null);
+
+        target.write("", "first", false, events(2));
+
+        assertThat(visible).containsExactly(1L, 0L);
+    }
+
+    @Test
+    void neitherALockedPolicyNorTheSettingOfAnExtensionStopsAProjection() throws Exception {
+        sql("DROP TABLE IF EXISTS locked; CREATE TABLE locked (n int); CREATE POLICY own ON locked USING (n = 1)");
+        try (Connection migration = DriverManager.getConnection(url)) {
+            run(migration, "BEGIN; LOCK TABLE locked");
+            String change = "DO 'BEGIN END'; SET LOCAL plpgsql.check_asserts = off; ";
+
+            open((connection, n) -> run(connection, change + INSERT), null).write("", "first", false, events(2));
+
+            run(migration, "DROP TABLE locked; COMMIT");
+        }
+        assertThat(copied()).containsExactly(1, 1);
     }
 
     @Test
