@@ -1,8 +1,9 @@
 package io.murmuration.http;
 
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,37 +20,39 @@ final class FeedFilter {
     /** Those that the request or the caller's name states, and the first ones that the stream has seen. */
     private final Set<String> followed = ConcurrentHashMap.newKeySet();
 
-    /** Whether neither the request nor the caller's name states an allowed partition. */
-    private final boolean needsHome;
+    /** Those that the caller's name states even while it is suspended, so that an id need not list them. */
+    private final Set<String> stated;
 
-    private volatile @Nullable String home;
+    private volatile List<String> homes;
 
-    /** {@code only} is the partition that the request names, and {@code home} that of its id, if any. */
-    FeedFilter(Caller caller, @Nullable String only, @Nullable String home) {
+    /** {@code only} is the partition that the request names, and {@code homes} are those of its id. */
+    FeedFilter(Caller caller, @Nullable String only, List<String> homes) {
         this.caller = caller;
         this.only = only;
-        this.needsHome = only == null && caller.isScoped() && caller.tenant().isEmpty();
-        this.home = needsHome ? home : null;
+        this.homes = needsHomes() ? homes : List.of();
         followed.addAll(only == null ? caller.ownPartitions() : Set.of(only));
-        soleHome().ifPresent(followed::add);
+        this.stated = Set.copyOf(followed.stream()
+                .filter(partition -> !Scope.isMailDomain(caller.name(), partition))
+                .toList());
+        followed.addAll(listedHomes());
     }
 
-    boolean needsHome() {
-        return needsHome;
+    boolean needsHomes() {
+        return only == null && caller.isScoped();
     }
 
     /**
-     * The one partition whose events such a caller has received, also in the streams that this one resumes. It is empty
-     * if there were several, and null if there was none. The id carries it, so that any node can tell a suspended
-     * tenant's events from those of another tenant.
+     * The partitions whose events the caller has received, also in the streams that this one resumes, or
+     * {@link FeedIds#MANY_HOMES}. The id carries them, so that any node can tell a suspended tenant's events from those
+     * of another tenant.
      */
-    @Nullable
-    String home() {
-        return home;
+    List<String> homes() {
+        return homes;
     }
 
-    Optional<String> soleHome() {
-        return Optional.ofNullable(home).filter(partition -> !partition.isEmpty());
+    List<String> listedHomes() {
+        List<String> all = homes;
+        return all.equals(FeedIds.MANY_HOMES) ? List.of() : all;
     }
 
     boolean seesAll() {
@@ -66,8 +69,10 @@ final class FeedFilter {
             if (followed.size() < FOLLOWED_MAX) {
                 followed.add(partition);
             }
-            if (needsHome) {
-                home = home == null || partition.equals(home) ? partition : "";
+            if (needsHomes() && !stated.contains(partition) && !homes.contains(partition)) {
+                homes = FeedIds.bounded(
+                        Stream.concat(homes.stream(), Stream.of(partition)).toList());
+                followed.addAll(listedHomes());
             }
             return true;
         } else if (followed.contains(partition)) {

@@ -94,7 +94,7 @@ final class FeedMerge {
         shards.forEach(shard -> lanes.add(new Lane(lanes.size(), shard)));
         this.offsets = new ArrayList<>(offsets);
         this.filter = filter;
-        this.hadHome = filter.home() != null;
+        this.hadHome = !filter.homes().isEmpty();
         this.budget = BodyBudget.of(system);
         this.dispatcher = system.dispatcher();
         this.connection = connection;
@@ -107,13 +107,14 @@ final class FeedMerge {
     synchronized CompletableFuture<String> open() {
         CompletableFuture<?>[] reads = new CompletableFuture<?>[OPENING_READS_MAX];
         Arrays.fill(reads, CompletableFuture.completedFuture(null));
+        CompletableFuture<?> levels = CompletableFuture.completedFuture(null);
         for (Lane lane : lanes) {
             if (!closed) {
                 lane.shard.subscribe(wake);
             }
             int slot = lane.index % reads.length;
-            if (filter.needsHome() && !hadHome) {
-                reads[slot] = CompletableFuture.allOf(reads[slot], learnLevel(lane));
+            if (filter.needsHomes() && !hadHome) {
+                levels = CompletableFuture.allOf(levels, learnLevel(lane));
             }
             if (!isInState(lane)) {
                 reads[slot] = reads[slot].thenComposeAsync(previous -> confirm(lane), dispatcher);
@@ -121,7 +122,7 @@ final class FeedMerge {
                 reads[slot] = reads[slot].thenComposeAsync(previous -> readState(lane), dispatcher);
             }
         }
-        return CompletableFuture.allOf(reads).thenApply(confirmed -> id());
+        return CompletableFuture.allOf(levels, CompletableFuture.allOf(reads)).thenApply(confirmed -> id());
     }
 
     private static CompletableFuture<Void> learnLevel(Lane lane) {
@@ -130,8 +131,8 @@ final class FeedMerge {
 
     /** A node with an earlier release would refuse an id with a home. */
     private synchronized String id() {
-        hadHome = hadHome || (filter.home() != null && lanes.stream().allMatch(lane -> lane.shard.allowsHomes()));
-        return FeedIds.of(offsets, hadHome ? filter.home() : null);
+        hadHome = hadHome || (!filter.homes().isEmpty() && lanes.stream().allMatch(lane -> lane.shard.allowsHomes()));
+        return FeedIds.of(offsets, hadHome ? filter.homes() : List.of());
     }
 
     private synchronized CompletableFuture<Void> confirm(Lane lane) {

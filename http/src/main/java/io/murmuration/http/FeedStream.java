@@ -90,7 +90,7 @@ final class FeedStream {
             asked.add(new HttpApi.FeedRequest(
                     exposed.name(), chosen.get(at).number, offsets.get(at).equals(FeedIds.STATE)));
         }
-        FeedFilter filter = new FeedFilter(caller, partition.orElse(null), FeedIds.homeIn(after));
+        FeedFilter filter = new FeedFilter(caller, partition.orElse(null), FeedIds.homesIn(after));
         this.merge = new FeedMerge(api.system(), filter, chosen, offsets, connection);
         this.exchange = new Exchange(
                 api.client(), caller, EventStream.options(request, api.settings()), CallTimeout.of(request, api), null);
@@ -100,11 +100,14 @@ final class FeedStream {
         asked.forEach(exchange::authorize);
         partition.map(Scope.OnePartition::new).ifPresent(exchange::authorize);
         // At once, because a refusal at its next event would show when another tenant publishes.
-        if (filter.soleHome().filter(home -> !caller.sees(home)).isPresent()) {
+        List<String> allowed =
+                filter.listedHomes().stream().filter(caller::sees).toList();
+        if (!allowed.equals(filter.listedHomes())) {
             throw new Refusal(
                     Problem.Code.FORBIDDEN,
                     "This id follows a partition that this caller may not use now. Resume when the access has"
-                            + " returned. To skip that partition's events instead, remove the end of the id from ~.");
+                            + " returned. To skip that partition's events instead, resume after the id "
+                            + FeedIds.of(offsets, allowed));
         }
     }
 

@@ -103,8 +103,12 @@ record Scope(BiPredicate<String, String> rule, @Nullable StateMachine<?> machine
         return tenant != null
                 ? Set.of(tenant)
                 : candidatesIn(caller).stream()
-                        .filter(part -> !(part.contains(".") && caller.endsWith("@" + part)))
+                        .filter(part -> !isMailDomain(caller, part))
                         .collect(Collectors.toSet());
+    }
+
+    static boolean isMailDomain(String caller, String partition) {
+        return partition.contains(".") && caller.endsWith("@" + partition);
     }
 
     private List<String> candidatesIn(String caller) {

@@ -57,7 +57,7 @@ final class SharedShard {
                 .toList();
     }
 
-    /** Whether the shard is known to have no member that would refuse an id with a {@link FeedFilter#home}. */
+    /** Whether the shard is known to have no member that would refuse an id with {@link FeedFilter#homes}. */
     boolean allowsHomes() {
         return featureLevel >= FeatureLevel.BOUNDED_REPLIES;
     }

@@ -16,12 +16,21 @@ import org.junit.jupiter.api.Test;
 @NullMarked
 final class FeedIdsTest {
     @Test
-    void anIdWithAHomeKeepsItsForm() {
-        String id = "7-9b1e44c07a52d6f8_start~YWNtZT8_";
+    void anIdWithHomesKeepsItsForm() {
+        String id = "7-9b1e44c07a52d6f8_start~YWNtZT8_~Yg";
+        List<String> homes = List.of("acme??", "b");
 
-        assertThat(FeedIds.of(List.of("7-9b1e44c07a52d6f8", "start"), "acme??")).isEqualTo(id);
-        assertThat(FeedIds.homeIn(id)).isEqualTo("acme??");
-        assertThatThrownBy(() -> FeedIds.homeIn("start~*")).isInstanceOf(Refusal.class);
+        assertThat(FeedIds.of(List.of("7-9b1e44c07a52d6f8", "start"), homes)).isEqualTo(id);
+        assertThat(FeedIds.homesIn(id)).isEqualTo(homes);
+        assertThat(FeedIds.homesIn("start")).isEmpty();
+        assertThat(FeedIds.homesIn("start~")).isEqualTo(FeedIds.MANY_HOMES);
+        assertThatThrownBy(() -> FeedIds.homesIn("start~*")).isInstanceOf(Refusal.class);
+    }
+
+    @Test
+    void anIdListsNoHomesThatWouldMakeItTooLong() {
+        assertThat(FeedIds.bounded(List.of("a".repeat(400), "b".repeat(400)))).isEqualTo(FeedIds.MANY_HOMES);
+        assertThat(FeedIds.homesIn("start" + "~Yg".repeat(1_000))).isEqualTo(FeedIds.MANY_HOMES);
     }
 
     @Test

@@ -481,22 +481,101 @@ class ScopeTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"ann", "OTHER/ann"})
     @Timeout(60)
-    void aCallerWithSeveralPartitionsResumesWithoutOneThatItHasLost() throws IOException {
+    void aCallerWithSeveralPartitionsSkipsOneThatItHasLostOnlyOnRequest(String name) throws IOException {
+        String token = "Authorization: Bearer " + text(name);
         try (HttpServer members = bindMembers(partition -> partition.startsWith(own))) {
-            String id = "Last-Event-ID: ";
-            for (String partition : List.of(own, other, own)) {
-                try (EventReader feed = new EventReader(members, FEED, ANN, id)) {
+            String id = "";
+            for (String partition : List.of(own, other)) {
+                try (EventReader feed = new EventReader(members, FEED, token, "Last-Event-ID: " + id)) {
                     deposit(partition + "/a");
                     feed.next("message");
-                    id = "Last-Event-ID: " + feed.lastId;
+                    id = feed.lastId;
                 }
             }
             granted = other::equals;
             deposit("OWN/b", "OTHER/b");
-            try (EventReader resumed = new EventReader(members, FEED, ANN, id)) {
+            Wire.Reply refusal;
+            try (Wire wire = new Wire(members.port())) {
+                refusal = wire.send("GET", FEED, "", token, "Last-Event-ID: " + id)
+                        .receive();
+            }
+            assertThat(refusal.summary()).isEqualTo(FORBIDDEN);
+            String detail = refusal.json().get("detail").asText();
+            String skipping = detail.substring(detail.lastIndexOf(' ') + 1);
+            try (EventReader resumed = new EventReader(members, "/deposits?after=" + skipping, token)) {
                 assertThat(resumed.keys(1)).containsExactly(other + "/b");
+            }
+            granted = partition -> true;
+            try (EventReader resumed = new EventReader(members, FEED, token, "Last-Event-ID: " + id)) {
+                assertThat(resumed.keys(2)).containsExactlyInAnyOrder(own + "/b", other + "/b");
+            }
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void aCallerThatIsNamedByItsMailAddressCannotResumeWhileItIsSuspended() throws IOException {
+        String token = text("Authorization: Bearer ann@OWN.com");
+        try (HttpServer members = bindMembers((own + ".com")::equals)) {
+            String id;
+            try (EventReader feed = new EventReader(members, FEED, token)) {
+                deposit("OWN.com/a");
+                feed.next("message");
+                id = "Last-Event-ID: " + feed.lastId;
+            }
+            granted = partition -> false;
+            assertThatThrownBy(() -> new EventReader(members, FEED, token, id).close())
+                    .hasMessageContaining("403");
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void aCallerThatIsSuspendedByAuthorizingMissesNothingEvenBeforeItsFirstEvent() throws IOException {
+        try (HttpServer members = TestNode.empty(client(), "wait-max = 1s")
+                .feed("deposits", Deposited.class)
+                .bearerTokens(Optional::of)
+                .scoping((caller, partition) -> partition.equals(own) && granted.test(partition))
+                .authorizing((caller, request) -> granted.test(own))
+                .bind()) {
+            String id;
+            try (EventReader feed = new EventReader(members, FEED, ANN)) {
+                feed.next("start");
+                granted = partition -> false;
+                deposit("OWN/a");
+                assertThat(feed.next("problem").get("status").asInt()).isEqualTo(403);
+                id = "Last-Event-ID: " + feed.lastId;
+            }
+            assertThatThrownBy(() -> new EventReader(members, FEED, ANN, id).close())
+                    .hasMessageContaining("403");
+            granted = partition -> true;
+            try (EventReader resumed = new EventReader(members, FEED, ANN, id)) {
+                assertThat(resumed.keys(1)).containsExactly(own + "/a");
+            }
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void theIdOfACallerWithVeryManyPartitionsStaysShortAndOutlastsTheLossOfOne() throws IOException {
+        try (HttpServer members = bindMembers(partition -> partition.startsWith(own))) {
+            String id;
+            try (EventReader feed = new EventReader(members, FEED, ANN)) {
+                for (int number = 0; number <= FeedIds.HOMES_MAX + 1; number++) {
+                    deposit("OWN-" + number + "/a");
+                    feed.next("message");
+                }
+                id = feed.lastId;
+            }
+            assertThat(id).endsWith("~").containsOnlyOnce("~");
+            granted = other::equals;
+            deposit("OWN-0/b", "OTHER/b");
+            try (EventReader resumed = new EventReader(members, FEED, ANN, "Last-Event-ID: " + id)) {
+                assertThat(resumed.keys(1)).containsExactly(other + "/b");
+                assertThat(resumed.lastId).endsWith("~");
             }
         }
     }
