@@ -2,12 +2,15 @@ package io.murmuration.codec;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.codec.cbor.InstanceFields;
+import io.murmuration.codec.cbor.ReachableClasses;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Array;
 import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -47,7 +50,10 @@ record AnnotationDigest(Function<Class<?>, String> nameOf, ObjectMapper mapper) 
             return;
         }
         add("", type, texts);
-        Stream.of(type.getDeclaredFields()).forEach(field -> add(field.getName(), field, texts));
+        for (Field field : type.getDeclaredFields()) {
+            add(field.getName(), field, texts);
+            addPositions(field, texts);
+        }
         Stream.<Executable>concat(Stream.of(type.getDeclaredMethods()), Stream.of(type.getDeclaredConstructors()))
                 .forEach(code -> {
                     add(placeOf(code), code, texts);
@@ -55,6 +61,17 @@ record AnnotationDigest(Function<Class<?>, String> nameOf, ObjectMapper mapper) 
                 });
         addFrom(type.getSuperclass(), texts);
         Stream.of(type.getInterfaces()).forEach(parent -> addFrom(parent, texts));
+    }
+
+    /** Such a field stores the position of a constant, although the enum itself has no annotation. */
+    private void addPositions(Field field, Set<String> texts) {
+        JsonFormat format = field.getAnnotation(JsonFormat.class);
+        if (format != null && (format.shape().isNumeric() || format.shape() == JsonFormat.Shape.ARRAY)) {
+            ReachableClasses.from(mapper.constructType(field.getGenericType())).stream()
+                    .filter(Class::isEnum)
+                    .map(type -> Stream.of(type.getEnumConstants()).map(constant -> ((Enum<?>) constant).name()))
+                    .forEach(names -> texts.add(field.getName() + names.toList()));
+        }
     }
 
     private static String placeOf(Member code) {

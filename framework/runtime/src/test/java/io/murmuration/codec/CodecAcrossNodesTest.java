@@ -8,9 +8,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
-import io.murmuration.Group;
 import io.murmuration.actor.cbor.CborSerializer;
-import io.murmuration.actor.codec.CodecTypes;
 import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
@@ -26,11 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SimpleTimeZone;
 import java.util.TimeZone;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +40,23 @@ class CodecAcrossNodesTest {
 
     record Meeting(ZonedDateTime at, Map<ZonedDateTime, Long> slots) implements Command<Void> {}
 
+    record Office(TimeZone zone) implements Command<Void> {}
+
+    enum Tier {
+        BASIC,
+        GOLD
+    }
+
+    enum Reordered {
+        GOLD,
+        BASIC
+    }
+
+    record Plan(@JsonFormat(shape = JsonFormat.Shape.NUMBER) List<Tier> tiers) {}
+
+    record ReorderedPlan(
+            @JsonFormat(shape = JsonFormat.Shape.NUMBER) List<Reordered> tiers) {}
+
     record Note(Optional<JsonNode> extra, Optional<Optional<String>> text, Optional<OptionalInt> count)
             implements Command<Void> {}
 
@@ -54,21 +67,8 @@ class CodecAcrossNodesTest {
             @JsonFormat(shape = JsonFormat.Shape.NUMBER) Optional<Instant> seconds)
             implements Command<Void> {}
 
-    private static ActorSystem<Void> system;
-
-    @BeforeAll
-    static void start() {
-        system = CodecUserTest.system("");
-    }
-
-    @AfterAll
-    static void stop() {
-        ActorTestKit.shutdown(system);
-    }
-
-    private static Codec codec(Class<?> type) {
-        return GroupCodec.forGroup(system, Group.of("g", CodecTypes.machine(0L, type)));
-    }
+    @AutoClose
+    private static final Codecs CODECS = new Codecs();
 
     private static Encoded stored(Class<?> type, Map<String, ?> fields) throws IOException {
         return new Encoded(
@@ -77,7 +77,7 @@ class CodecAcrossNodesTest {
 
     @Test
     void aPathIsEncodedAlikeWhetherOrNotItIsADirectory(@TempDir Path parent) throws IOException {
-        Codec codec = codec(Upload.class);
+        Codec codec = CODECS.of(Upload.class);
         Upload upload = new Upload(parent.resolve("uploads"));
         Encoded without = codec.encode(upload);
         byte[] hash = codec.hashState(upload, () -> false);
@@ -92,7 +92,7 @@ class CodecAcrossNodesTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTC", "America/Los_Angeles", "Asia/Tokyo"})
     void anSqlDateIsWrittenAsItIsReadInEveryTimeZone(String zone) throws IOException {
-        Codec codec = codec(Due.class);
+        Codec codec = CODECS.of(Due.class);
         Encoded stored = stored(Due.class, Map.of("day", "2020-03-04"));
         TimeZone former = TimeZone.getDefault();
         TimeZone.setDefault(TimeZone.getTimeZone(zone));
@@ -113,7 +113,7 @@ class CodecAcrossNodesTest {
                 "2026-03-29T02:30:00+01:00[Europe/Berlin]"
             })
     void aZonedTimeKeepsItsLocalTimeAndOffsetWhenTheRulesChange(String text) throws IOException {
-        Codec codec = codec(Meeting.class);
+        Codec codec = CODECS.of(Meeting.class);
 
         Meeting read = (Meeting) codec.decode(stored(Meeting.class, Map.of("at", text, "slots", Map.of(text, 1))));
 
@@ -123,8 +123,44 @@ class CodecAcrossNodesTest {
     }
 
     @Test
+    void aTimeZoneThatThisJdkLacksIsNotReadAsGmt() throws IOException {
+        Encoded stored = stored(Office.class, Map.of("zone", "America/Founded_Later"));
+
+        assertThatThrownBy(() -> CODECS.of(Office.class).decode(stored))
+                .hasMessageContainingAll("America/Founded_Later", "JDK");
+    }
+
+    /** Release 0.1.0 logged the id of a custom zone, which every replica read as GMT. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Plant", "Acme/Plant"})
+    void aCustomTimeZoneIsRefusedButItsLogStillReplays(String id) throws IOException {
+        Codec codec = CODECS.of(Office.class);
+
+        assertThatThrownBy(() -> codec.encode(new Office(new SimpleTimeZone(3_600_000, id))))
+                .hasMessageContaining("Office.zone");
+        assertThat(codec.decode(stored(Office.class, Map.of("zone", id))))
+                .isEqualTo(new Office(TimeZone.getTimeZone("GMT")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GMT", "GMT0", "Etc/GMT", "UTC", "GMT+05:30", "Europe/London"})
+    void aKnownTimeZoneIsKept(String id) {
+        Office office = new Office(TimeZone.getTimeZone(id));
+
+        assertThat(CODECS.of(Office.class).copy(office)).isEqualTo(office);
+    }
+
+    @Test
+    void theOrderOfAnEnumCountsWhereAFieldStoresItsPositions() {
+        AnnotationDigest digest =
+                new AnnotationDigest(any -> "same", CODECS.cbor().mapper());
+
+        assertThat(digest.of(Plan.class)).isNotEqualTo(digest.of(ReorderedPlan.class));
+    }
+
+    @Test
     void aMissingOptionalIsEmptyWhateverItHolds() throws IOException {
-        Codec codec = codec(Note.class);
+        Codec codec = CODECS.of(Note.class);
         Note empty = new Note(Optional.empty(), Optional.empty(), Optional.empty());
         Note present = new Note(
                 Optional.of(NullNode.instance), Optional.of(Optional.empty()), Optional.of(OptionalInt.empty()));
@@ -136,7 +172,7 @@ class CodecAcrossNodesTest {
 
     @Test
     void jsonHasATimeInTheFormatOfItsFieldOrInIso8601() throws IOException {
-        Codec codec = codec(Dated.class);
+        Codec codec = CODECS.of(Dated.class);
         ValueJson json = ValueJson.of(codec);
         LocalDate day = LocalDate.of(2020, 3, 4);
         Dated dated = new Dated(

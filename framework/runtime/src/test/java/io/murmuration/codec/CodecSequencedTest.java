@@ -3,8 +3,6 @@ package io.murmuration.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmuration.Group;
-import io.murmuration.actor.codec.CodecTypes;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Command;
@@ -21,10 +19,7 @@ import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,7 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CodecSequencedTest {
     private static final List<String> NAMES = List.of("m", "Z", "a", "q");
 
-    private static ActorSystem<Void> system;
+    @AutoClose
+    private static final Codecs CODECS = new Codecs();
 
     record Line(SequencedCollection<String> names) implements Command<Void> {}
 
@@ -41,22 +37,8 @@ class CodecSequencedTest {
 
     record Scores(SequencedMap<String, Long> byName) implements Command<Void> {}
 
-    @BeforeAll
-    static void start() {
-        system = CodecUserTest.system("");
-    }
-
-    @AfterAll
-    static void stop() {
-        ActorTestKit.shutdown(system);
-    }
-
-    private static Codec codec(Object initial, Class<?> commands) {
-        return GroupCodec.forGroup(system, Group.of("g", CodecTypes.machine(initial, commands)));
-    }
-
     private static <T> T copy(T value, Class<T> type) {
-        return type.cast(codec(0L, type).copy(value));
+        return type.cast(CODECS.of(type).copy(value));
     }
 
     private static <M extends SequencedMap<String, Long>> M filled(M map) {
@@ -95,7 +77,7 @@ class CodecSequencedTest {
     @ParameterizedTest
     @MethodSource("values")
     void aCopyHasTheSameOrderAndHash(Object value) throws IOException {
-        Codec codec = codec(0L, value.getClass());
+        Codec codec = CODECS.of(value.getClass());
         Object restored = codec.decodeState(codec.encodeState(value, Long.MAX_VALUE));
         Encoded encoded = codec.encode(value);
         ValueJson json = ValueJson.of(codec);
@@ -126,7 +108,7 @@ class CodecSequencedTest {
 
     @Test
     void namesTheClassesIfAnInitialStateDiffersOnlyInThem() {
-        assertThatThrownBy(() -> codec(new Line(Collections.unmodifiableSequencedCollection(NAMES)), Line.class))
+        assertThatThrownBy(() -> CODECS.of(new Line(Collections.unmodifiableSequencedCollection(NAMES)), Line.class))
                 .hasMessageContainingAll("Line.names", "UnmodifiableSequencedCollection", "ArrayList");
     }
 }

@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.murmuration.Group;
-import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.actor.cbor.RoundTrip;
-import io.murmuration.actor.codec.CodecTypes;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Command;
 import java.util.ArrayList;
@@ -26,10 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -54,21 +48,8 @@ class CodecViewsTest {
         }
     }
 
-    private static ActorSystem<Void> system;
-
-    @BeforeAll
-    static void start() {
-        system = CodecUserTest.system("");
-    }
-
-    @AfterAll
-    static void stop() {
-        ActorTestKit.shutdown(system);
-    }
-
-    private static Codec codec(Class<?> type) {
-        return GroupCodec.forGroup(system, Group.of("g", CodecTypes.machine(0L, type)));
-    }
+    @AutoClose
+    private static final Codecs CODECS = new Codecs();
 
     private static Team team(Collection<String> names) {
         return new Team(Map.of("lead", names, "guest", List.of("bo")));
@@ -89,7 +70,7 @@ class CodecViewsTest {
     @ParameterizedTest
     @MethodSource("views")
     void aReplyWithAStoredViewComparesLikeItsRestoredCopy(Collection<String> view) {
-        Codec codec = codec(Team.class);
+        Codec codec = CODECS.of(Team.class);
         Object restored = codec.decodeState(codec.encodeState(team(view), Long.MAX_VALUE));
 
         assertThat(compared(codec, team(view)))
@@ -101,8 +82,8 @@ class CodecViewsTest {
 
     @Test
     void otherDifferencesStillCount() {
-        Codec teams = codec(Team.class);
-        Codec rankings = codec(Ranking.class);
+        Codec teams = CODECS.of(Team.class);
+        Codec rankings = CODECS.of(Ranking.class);
 
         assertThat(Stream.of(
                                 team(List.of()),
@@ -139,7 +120,7 @@ class CodecViewsTest {
     @ParameterizedTest
     @MethodSource("caches")
     void aStateIsRefusedIfAWrapperHidesBehaviorThatItsCopyLacks(Recent cache) {
-        Codec codec = codec(Recent.class);
+        Codec codec = CODECS.of(Recent.class);
 
         assertThatThrownBy(() -> codec.encodeState(cache, Long.MAX_VALUE))
                 .hasMessageContainingAll("Recent.", "without its behavior");
@@ -150,7 +131,7 @@ class CodecViewsTest {
 
     @Test
     void aWrapperOfAPlainCollectionIsStored() {
-        Codec codec = codec(Recent.class);
+        Codec codec = CODECS.of(Recent.class);
         Recent plain = new Recent(
                 Collections.newSetFromMap(new ConcurrentHashMap<>()),
                 Collections.synchronizedMap(new TreeMap<>(Map.of("a", 1L))));
@@ -161,8 +142,7 @@ class CodecViewsTest {
 
     @Test
     void aSetOfEntriesIsMatchedWithItsCopyInLinearTime() {
-        RoundTrip roundTrip =
-                CborSerializer.of(SerializerBindings.of(system).serialization()).roundTrip();
+        RoundTrip roundTrip = CODECS.cbor().roundTrip();
         List<Object> before = new ArrayList<>();
         List<Object> after = new ArrayList<>();
         int count = 200;
