@@ -143,8 +143,7 @@ public final class Purge {
             all.put(
                     "replies",
                     "Replies are cached for " + count(holders.replies(), "recent command")
-                            + ". Purge again when the deletion is more than 30 s old, and its callers have"
-                            + " their replies.");
+                            + ". Purge again in 30 s, or later if a caller still waits for its reply.");
         }
         if (holders.timers() + holders.effects() > 0) {
             all.put(

@@ -28,6 +28,10 @@ final class PurgeMutants {
                         .withEntities("PURGE,LATEST_LEVEL,LOSS")
                         .caughtBy("PURGED")
                         .from(2),
+                Mutant.of("idle plain state does not tick", SOURCE, "its sessions keep their replies")
+                        .patch("core/apply/leader/LeaderTasks.java", "|| state.expiry().needsTime()", "")
+                        .caughtByUnitTest("io.murmuration.core.apply.LeaderTasksTest"
+                                + "#aPurgeMakesAnIdlePlainStateTickUntilTheRepliesOfOtherSessionsCanBeErased"),
                 Mutant.of("last shard is skipped", SOURCE, "its replicas keep their data")
                         .patch(
                                 "data/Purge.java",

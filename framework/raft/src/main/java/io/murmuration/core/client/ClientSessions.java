@@ -63,7 +63,7 @@ final class ClientSessions {
     }
 
     void ask(Request request, Encoded command, long now, List<Effect> out) {
-        // An intervention also ends the caching of its session's replies, on which a purge relies.
+        // An intervention also ends the caching of its session's replies. A purge erases those of the others later.
         boolean apart = request.essential()
                 && (SystemCommand.of(command) == null || !all.getFirst().open().isEmpty());
         if (apart) {

@@ -15,8 +15,10 @@ import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
@@ -131,6 +133,33 @@ class LeaderTasksTest {
         tasks.copied(jobs.remove(0).get());
         after(0);
         return results.remove(0);
+    }
+
+    @Test
+    void aPurgeMakesAnIdlePlainStateTickUntilTheRepliesOfOtherSessionsCanBeErased() {
+        Scripted plain = new Scripted();
+        plain.log.clear();
+        plain.machine = new Machine<>(Till.blueprint(Till.SELF, MachineSettings.DEFAULT), Scripted.MEMBERS);
+        plain.apply(Till.open(Till.GATEWAY_ID, "n1"), Till.open(Till.OTHER_GATEWAY_ID, "n1"));
+        lead(plain.atLevel(FeatureLevel.LATEST));
+        group.apply(Till.proposed(2, 1, 1, new Till.Pay("secret")));
+        assertThat(tasks.isNeeded()).isFalse();
+        assertThat(repliesAfterPurge()).isOne();
+
+        for (int second = 0; second < 30; second++) {
+            group.millis += 1_000;
+            if (tasks.isNeeded()) {
+                after(0);
+                commit();
+            }
+        }
+
+        assertThat(repliesAfterPurge()).isZero();
+    }
+
+    private long repliesAfterPurge() {
+        group.apply(group.proposed(new SystemCommand(SystemCommand.Kind.PURGE, "").encoded()));
+        return group.machine.appliedState().expiry().holders().replies();
     }
 
     @Test

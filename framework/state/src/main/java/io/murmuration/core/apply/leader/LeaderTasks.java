@@ -120,6 +120,7 @@ public final class LeaderTasks {
                 || tables.effects.count() > 0
                 || tables.hold.unanswered() != 0
                 || state.feed() != null
+                || state.expiry().needsTime()
                 || pressure.applies()
                 || !retention.wanted().equals(tables.keys.retention());
     }
