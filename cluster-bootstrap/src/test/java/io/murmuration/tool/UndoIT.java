@@ -123,7 +123,9 @@ final class UndoIT {
         stopNodes();
         List<String> restores = linesOf(printed, "murmuration restore ");
         for (String line : restores) {
-            assertThat(run(line).out()).contains("stored hold").doesNotContain("--hold");
+            assertThat(run(line).out())
+                    .contains("stored hold", "repeat the undo")
+                    .doesNotContain("--hold");
             commands++;
         }
         GroupClient shop =

@@ -88,11 +88,17 @@ record RestoreSteps(TimeRestore.Written written, @Nullable String dataDirectory,
         return steps;
     }
 
-    private static Step stop() {
+    private Step stop() {
+        String stale = written.hasOutcomes()
+                ? "If the old service has been released since this run, even briefly, repeat the undo first, or its"
+                        + " later effects are delivered again. "
+                : "";
         return new Step(
                 "stop",
-                "Stop the callers, because whatever they still write to the old service is acknowledged and then lost."
-                        + " Then stop all old nodes. Keep their data directories, and leave backup --follow running.",
+                stale
+                        + "Stop the callers, because whatever they still write to the old service is acknowledged and"
+                        + " then lost. Then stop all old nodes. Keep their data directories, and leave backup --follow"
+                        + " running.",
                 List.of());
     }
 

@@ -308,6 +308,8 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         if (holds.stream().anyMatch(work -> !work.isEmpty())) {
             output.line("The backup has a stored hold, so that work waits for murmuration release.");
+            output.line("If it comes from murmuration undo, and the old service has been released since, repeat the"
+                    + " undo and restore its new backup instead. This one would deliver the later effects again.");
         }
     }
 

@@ -50,6 +50,13 @@ final class RestoreStepsTest {
     }
 
     @Test
+    void theFirstStepSaysWhenTheOutcomesAreStale() {
+        print(true, true, true);
+
+        assertThat(json.at("/steps/0/text").asText()).contains("has been released", "repeat the undo");
+    }
+
+    @Test
     void aBackupThatIsNotHeldStartsWithTheSettingAndNeedsNoRelease() {
         assertThat(print(true, false, false).lines().filter(line -> line.contains(": --data-dir")))
                 .hasSize(2)
