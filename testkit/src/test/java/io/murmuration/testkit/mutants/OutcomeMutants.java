@@ -44,6 +44,18 @@ final class OutcomeMutants {
                 Mutant.of("timer forgets its caller", RULE, "a new order waits")
                         .patch("core/apply/OutcomeEntries.java", "roots.ofTimer(next.timer().key())", "Root.BACKUP")
                         .caughtByUnitTest(NEW),
+                Mutant.of("set-aside result forgets its caller", RULE, "a new order is never charged")
+                        .patch(
+                                "core/apply/EntryApplier.java",
+                                "state.managed().outcomes.becomesTimer(effect, key, next.time());",
+                                "")
+                        .caughtByUnitTest(TEST + "aResultThatWasSetAsideStillFollowsFromItsCaller"),
+                Mutant.of("discarded request forgets its caller", RULE, "a new refund is never made")
+                        .patch(
+                                "core/apply/DiscardedRequests.java",
+                                "tables.outcomes.becomesTimer(effect, key, now);",
+                                "")
+                        .caughtByUnitTest(TEST + "theAnswerToADiscardedRequestStillFollowsFromItsCaller"),
                 Mutant.of("decision covers other shards' commands", RULE, "a new order is never charged")
                         .patch(ROWS, "!root.after(outcome.cut()).isRestored()", "false")
                         .caughtByUnitTest(NEW),

@@ -109,7 +109,7 @@ final class PendingWorkMutants {
                         .caughtBy("TIMER_ONCE")
                         .from(11),
                 Mutant.of("failed work leaves no timer", "effects", "a retry finds nothing")
-                        .patch("core/apply/EntryApplier.java", "if (next.hold() != null) {", "if (next.index() < 0) {")
+                        .patch("core/apply/EntryApplier.java", "next.hold() == null ? null", "next.index() >= 0 ? null")
                         .withJobs("UPGRADE")
                         .caughtBy("MANAGED_STATE")
                         .from(13),

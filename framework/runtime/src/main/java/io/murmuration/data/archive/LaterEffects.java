@@ -2,6 +2,8 @@ package io.murmuration.data.archive;
 
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Change;
+import io.murmuration.core.apply.DiscardedRequests;
+import io.murmuration.core.apply.EntryApplier;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.entities.RowTable;
@@ -183,6 +185,9 @@ public final class LaterEffects {
             applying = new Emitted(Emitter.TIMER, origins.ofTimer(firing), null, 0);
         } else if (next.effect() != null && next.payload() instanceof Payload.EffectCompleted completed) {
             completed(next.effect(), completed, entry.timeMillis());
+            if (entry.payload().unevaluated() instanceof Payload.Held) {
+                origins.continued(EntryApplier.timerOfResult(completed), applying.root(), next.time());
+            }
         } else {
             applying = new Emitted(Emitter.INDIRECT, initialRoot(), null, 0);
         }
@@ -207,7 +212,12 @@ public final class LaterEffects {
             case DISCARD_EFFECT -> {
                 ManagedState.Effect effect = managed.effects.find(command.target());
                 if (effect != null) {
-                    report(effect, effects().ownerOf(effect), take(effect), Outcome.DISCARDED, timeMillis, null);
+                    Emitted source = take(effect);
+                    report(effect, effects().ownerOf(effect), source, Outcome.DISCARDED, timeMillis, null);
+                    String timer = DiscardedRequests.timerOf(effect);
+                    if (timer != null) {
+                        origins.continued(timer, source.root(), state.time());
+                    }
                 }
             }
             case DISCARD_TIMER -> {

@@ -119,6 +119,13 @@ public final class Origins {
         }
     }
 
+    /** Notes a timer that continues the work of an effect without a fold. */
+    void continued(String key, Root root, LogTime now) {
+        if (!root.equals(initial)) {
+            track(ListedOutcome.ofTimer(key), new Tracked(root, now.elapsedMillis()));
+        }
+    }
+
     private void track(UUID timer, Tracked tracked) {
         if (timers.size() < TRACKED_MAX || timers.containsKey(timer)) {
             timers.put(timer, tracked);

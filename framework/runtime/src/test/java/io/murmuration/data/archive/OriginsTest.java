@@ -43,6 +43,13 @@ class OriginsTest {
     }
 
     @Test
+    void aResultThatIsSetAsideKeepsTheRootOfItsEffect() {
+        origins.continued("t", Root.CALLER, LogTime.START);
+
+        assertThat(origins.ofTimer("t")).isEqualTo(Root.CALLER);
+    }
+
+    @Test
     void aTimerOfTheBackupReturnsIfCallersHaveMovedOrCancelledIt() {
         fold(Root.CALLER, null, SCHEDULE, true);
         assertThat(origins.ofTimer("t")).isEqualTo(Root.PENDING);

@@ -1,12 +1,12 @@
 package io.murmuration.core.apply;
 
-import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Response;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers a request whose carrier an operator has discarded. An intervention decodes nothing, so it only turns the
@@ -18,9 +18,19 @@ public final class DiscardedRequests {
 
     private DiscardedRequests() {}
 
-    static void discarded(ManagedState.Effect effect, Timers timers, LogTime now) {
-        if (RequestOrAnswer.isNamedIn(effect.value().manifest())) {
-            timers.schedule(TIMER_PREFIX + effect.id(), now.elapsedMillis(), effect.value());
+    /** The key of the timer that a discard turns an effect into, or null if it carries no request or answer. */
+    public static @Nullable String timerOf(ManagedState.Effect effect) {
+        return RequestOrAnswer.isNamedIn(effect.value().manifest()) ? TIMER_PREFIX + effect.id() : null;
+    }
+
+    static void discard(String queue, ManagedState.Effect effect, ManagedTables tables, LogTime now) {
+        String key = timerOf(effect);
+        if (key != null) {
+            tables.outcomes.becomesTimer(effect, key, now);
+        }
+        tables.remove(queue, effect, now);
+        if (key != null) {
+            tables.timers.schedule(key, now.elapsedMillis(), effect.value());
         }
     }
 

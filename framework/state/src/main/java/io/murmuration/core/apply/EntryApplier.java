@@ -191,14 +191,22 @@ public final class EntryApplier {
     private void completeWithoutFold(PreparedEntry next, Payload.EffectCompleted completed) {
         ManagedState.Effect effect = next.effect();
         if (effect != null) {
+            String key = next.hold() == null ? null : timerOfResult(completed);
+            if (key != null) {
+                state.managed().outcomes.becomesTimer(effect, key, next.time());
+            }
             state.managed().remove(completed.key(), effect, next.time());
-            if (next.hold() != null) {
+            if (key != null) {
                 Timers timers = state.managed().timers;
-                String key = ManagedState.Timer.RESULT + completed.key() + "/" + effect.id();
                 timers.schedule(key, next.time().elapsedMillis(), Objects.requireNonNull(completed.result()));
                 timers.hold(Objects.requireNonNull(timers.get(key)), next.hold());
             }
         }
         chain.add(next, effect == null ? Kind.NO_OP : Kind.EFFECT_COMPLETED, 0);
+    }
+
+    /** The key of the timer that keeps a result which is set aside. */
+    public static String timerOfResult(Payload.EffectCompleted completed) {
+        return ManagedState.Timer.RESULT + completed.key() + "/" + completed.id();
     }
 }

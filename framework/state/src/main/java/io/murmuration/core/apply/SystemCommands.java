@@ -113,8 +113,7 @@ final class SystemCommands {
         String queue = ManagedState.nameOf(effect.key());
         ManagedState.Effect first = Objects.requireNonNull(tables.effects.first(queue));
         if (discard) {
-            tables.remove(queue, effect, now);
-            DiscardedRequests.discarded(effect, tables.timers, now);
+            DiscardedRequests.discard(queue, effect, tables, now);
         } else if (first.id().equals(effect.id())) {
             OutcomeEntries.retried(effect, tables);
             tables.effects.report(queue);

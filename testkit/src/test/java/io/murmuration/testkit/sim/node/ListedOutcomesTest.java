@@ -26,6 +26,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.Request;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -333,6 +334,27 @@ class ListedOutcomesTest {
     }
 
     @Test
+    void aDecisionForAllEndsTheBackoffOfTheEffectsThatWait() {
+        decideAllWithoutBackoff(Kind.COMPLETE_EFFECT, new Receipt("ann", "old"));
+        decideAllWithoutBackoff(Kind.DELIVER_EFFECTS, new Charge("ann", 10));
+    }
+
+    private void decideAllWithoutBackoff(Kind decision, Object expected) {
+        list.clear();
+        leader = restored(false);
+        leader.ask(null, new Subscribe("ann", 10, 1, MINUTE));
+        listCharge("ann", 99, Certainty.REPEATS);
+        release();
+        leader.skip(MINUTE.multipliedBy(3));
+        assertThat(waiting()).hasSize(1);
+
+        leader.intervene(decision, "");
+        leader.pass(5);
+
+        assertThat(leader.delivered).containsExactly(expected);
+    }
+
+    @Test
     void deliveringAnotherValueLeavesTheOutcomeForItsRepetition() {
         leader.ask(null, new Order("ann", 3, Duration.ofMillis(1)));
         leader.ask(null, new Subscribe("ann", 10, 1, MINUTE));
@@ -420,6 +442,44 @@ class ListedOutcomesTest {
 
         assertThat(leader.delivered).isEmpty();
         assertThat(waiting()).hasSize(1);
+    }
+
+    @Test
+    void aResultThatWasSetAsideStillFollowsFromItsCaller() {
+        listCharge("ann", 10, Certainty.REPEATS);
+        store(list, machine(true));
+        leader.intervene(Kind.RELEASE, "timers,effects");
+        leader.results = effect -> effect.equals(new Charge("ann", 3)) ? new Renew("ann", 10, 1, MINUTE) : null;
+        leader.ask(null, new Buy("ann", 3));
+        leader.pass(10);
+        assertThat(tables().timers.setAsideCount()).isOne();
+
+        leader.restart(MACHINE);
+        leader.skip(MINUTE);
+
+        assertThat(leader.delivered).containsExactly(new Charge("ann", 3), new Charge("ann", 10));
+    }
+
+    @Test
+    void theAnswerToADiscardedRequestStillFollowsFromItsCaller() {
+        StateMachine<?> requests = Entities.startingFrom(0, Buy.class, Buy::key)
+                .on(Buy.class, (paid, it, meta) -> Applied.of(paid).request("stock", new Buy("bob", it.cents())))
+                .onAnswer(
+                        Buy.class,
+                        (paid, rows, it, answer, meta) -> Applied.of(paid).emit("ann", new Charge("ann", it.cents())))
+                .emitting(Charge.class)
+                .build();
+        leader = new LoneLeader(requests, FeatureLevel.BOUNDED_REPLIES, false);
+        listCharge("ann", 10, Certainty.REPEATS);
+        store(list, requests);
+        leader.hangs = effect -> effect instanceof Request<?>;
+        leader.results = effect -> effect instanceof Command<?> answer ? answer : null;
+        leader.ask(null, new Buy("ann", 10));
+
+        leader.intervene(Kind.DISCARD_EFFECT, tables().effects.oldest().id().toString());
+        leader.pass(20);
+
+        assertThat(leader.delivered).contains(new Charge("ann", 10));
     }
 
     @Test

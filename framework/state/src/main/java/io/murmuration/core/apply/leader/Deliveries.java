@@ -105,6 +105,9 @@ final class Deliveries {
     /** The partitions that have heads, and further keys outside the window. */
     private final Set<String> leftOut = new HashSet<>();
 
+    /** The decision about all doubtful effects at the last step. */
+    private Verdict standing = Verdict.ASK;
+
     private boolean holds;
     private int runningRetries;
     private long attempts;
@@ -451,6 +454,7 @@ final class Deliveries {
             String error = "its handler did not complete within " + limits.timeoutNanos() / 1_000_000 + " ms";
             failed(head.attempt, error, head.receiver == null ? null : new Relayed.Unavailable(error, false), now);
         }
+        followDecision(now);
         shares.prepare();
         window.scan(now, this::found);
         for (Head head = receivers.next(now); head != null; head = receivers.next(now)) {
@@ -486,6 +490,17 @@ final class Deliveries {
             withoutSlot.values().forEach(waiting -> resume(waiting, now));
             withoutSlot.values().forEach(waiting -> startThoseOfIdlePartitions(waiting, now));
             withoutSlot.values().removeIf(PartitionTurns::isEmpty);
+        }
+    }
+
+    /** A decision about all effects ends the backoff of those that have had no attempt, as one about each would. */
+    private void followDecision(long now) {
+        Verdict decided = state.rules().storesHold() ? state.managed().outcomes.standing() : Verdict.ASK;
+        if (decided != standing) {
+            standing = decided;
+            retries.stream().filter(head -> head.attempts == 0).forEach(fresh::add);
+            retries.removeIf(head -> head.attempts == 0);
+            window.leftOutUntil(now);
         }
     }
 

@@ -201,6 +201,13 @@ public final class ListedOutcomes {
         return decisionOn(effect) == Verdict.DELIVER ? root : afterWait(root, effect.elapsedMillis(), nowMillis);
     }
 
+    /** Passes an effect's root on to the timer that continues its work without a fold. Call it before the removal. */
+    public void becomesTimer(Effect effect, String timer, LogTime now) {
+        if (appliesAt(now.elapsedMillis())) {
+            roots.setOfTimer(timer, rootOfResult(effect, now.elapsedMillis()));
+        }
+    }
+
     /** The root of work that goes on now, and could have done so at an earlier elapsed time. */
     public Root afterWait(Root root, long sinceMillis, long nowMillis) {
         long waited = nowMillis - Math.max(sinceMillis, summary().startMillis);
@@ -387,6 +394,11 @@ public final class ListedOutcomes {
     public void decideAll(Verdict verdict) {
         summary().standing = verdict;
         saveSummary();
+    }
+
+    /** The decision about all doubtful effects. */
+    public Verdict standing() {
+        return summary().standing;
     }
 
     /** The number of outcomes that are not used up, and so still hold their results. */

@@ -127,12 +127,15 @@ public final class WorkRoots {
     }
 
     private void scheduled(long index, Root root, Action.Schedule timer) {
-        if (timer.at() != null && !timer.delay().isZero()) {
-            rows.put(timerRow(timer.key()), valueOf(new Root(root.kind(), root.index(), index, root.startMillis()), 1));
-        } else if (root.equals(Root.BACKUP)) {
-            rows.delete(timerRow(timer.key()));
+        boolean postponed = timer.at() != null && !timer.delay().isZero();
+        setOfTimer(timer.key(), postponed ? new Root(root.kind(), root.index(), index, root.startMillis()) : root);
+    }
+
+    void setOfTimer(String key, Root root) {
+        if (root.equals(Root.BACKUP)) {
+            rows.delete(timerRow(key));
         } else {
-            rows.put(timerRow(timer.key()), valueOf(root, 1));
+            rows.put(timerRow(key), valueOf(root, 1));
         }
     }
 
