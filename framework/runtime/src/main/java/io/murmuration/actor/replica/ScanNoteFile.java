@@ -3,7 +3,6 @@ package io.murmuration.actor.replica;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigRenderOptions;
 import io.murmuration.actor.driver.ScanNotes;
 import java.io.IOException;
@@ -11,7 +10,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -30,9 +28,8 @@ record ScanNoteFile(Path file, String settingsHash) implements ScanNotes {
     private static final Logger LOG = LoggerFactory.getLogger(ScanNoteFile.class);
     private static final int BYTES_MAX = 256;
 
-    /** The settings of the framework, Pekko and the JVM, some of which differ at each start. */
-    private static final Set<String> NOT_THE_APPLICATIONS =
-            Set.of("murmuration", "pekko", "java", "jdk", "sun", "os", "user", "config", "PID");
+    /** The JVM's system properties, some of which differ at each start. A file may have other such settings. */
+    private static final Pattern OF_THE_JVM = Pattern.compile("(java|jdk|sun|os|user|config)\\..*|PID");
 
     /** The variables of the framework, and those that shells, systemd and Kubernetes change at each start. */
     private static final Pattern NOT_ITS_VARIABLES = Pattern.compile("(MURMURATION|SSH|XDG|SYSTEMD|WATCHDOG)_.*"
@@ -43,17 +40,19 @@ record ScanNoteFile(Path file, String settingsHash) implements ScanNotes {
     }
 
     ScanNoteFile(Path file, Config config, Map<String, String> environment) {
-        this(file, hashOf(config.root(), environment));
+        this(file, hashOf(config, environment));
     }
 
-    private static String hashOf(ConfigObject all, Map<String, String> environment) {
+    private static String hashOf(Config config, Map<String, String> environment) {
         Map<String, String> variables = new TreeMap<>(environment);
         variables.keySet().removeIf(NOT_ITS_VARIABLES.asMatchPredicate());
-        ConfigObject own = all;
-        for (String key : NOT_THE_APPLICATIONS) {
-            own = own.withoutKey(key);
-        }
-        return UUID.nameUUIDFromBytes((own.render(ConfigRenderOptions.concise()) + variables).getBytes(UTF_8)) + "\n";
+        Map<String, String> settings = new TreeMap<>();
+        config.withoutPath("murmuration")
+                .withoutPath("pekko")
+                .entrySet()
+                .forEach(each -> settings.put(each.getKey(), each.getValue().render(ConfigRenderOptions.concise())));
+        settings.keySet().removeIf(path -> OF_THE_JVM.matcher(path).matches() && System.getProperty(path) != null);
+        return UUID.nameUUIDFromBytes((settings + " " + variables).getBytes(UTF_8)) + "\n";
     }
 
     @Override

@@ -23,6 +23,17 @@ final class ScanNoteFileTest {
     }
 
     @Test
+    void theApplicationsSettingsCountBesideTheJvmsOfTheSamePrefix(@TempDir Path folder) {
+        Path file = folder.resolve("scans/orders");
+        new ScanNoteFile(file, ConfigFactory.parseString("user { tiers = 3, dir = a }")).write("7 clean");
+
+        assertThat(new ScanNoteFile(file, ConfigFactory.parseString("user { tiers = 3, dir = b }")).read())
+                .isEqualTo("7 clean");
+        assertThat(new ScanNoteFile(file, ConfigFactory.parseString("user { tiers = 4, dir = b }")).read())
+                .isEmpty();
+    }
+
+    @Test
     void aStartWithAnotherEnvironmentDiscardsTheNote(@TempDir Path folder) {
         Path file = folder.resolve("scans/orders");
         new ScanNoteFile(file, ConfigFactory.empty(), Map.of("REGION", "north", "POD_IP", "a")).write("7 clean");
