@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.codec.cbor.HashedParts;
+import io.murmuration.codec.cbor.Manifest;
 import io.murmuration.codec.cbor.ReachableClasses;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.hash.Digest;
@@ -38,7 +39,8 @@ final class ValueForms {
             Set<Class<?>> classes,
             List<Long> parts,
             Map<Class<?>, Set<String>> omitted,
-            boolean isConclusive)
+            boolean isConclusive,
+            boolean isMigrated)
             implements ValueDigests.Form {}
 
     final Map<Class<?>, Form> replies = new HashMap<>();
@@ -99,7 +101,8 @@ final class ValueForms {
                 own.classes(),
                 noted,
                 formParts.addedSince(Set.copyOf(noted), own.classes()),
-                Set.copyOf(own.parts()).containsAll(noted));
+                Set.copyOf(own.parts()).containsAll(noted),
+                own.isMigrated());
     }
 
     private void addAction(JavaType type) {
@@ -151,7 +154,11 @@ final class ValueForms {
                 classes,
                 formParts.of(VERSION + " " + purpose, roots, classes),
                 Map.of(),
-                true);
+                true,
+                roots.stream()
+                        .anyMatch(root -> !Manifest.parse(cbor.migrations().manifestOf(root))
+                                .versions()
+                                .isEmpty()));
         byPurpose.put(form.parts().get(0), form);
         byShape.put(form.shape(), form);
         return form;

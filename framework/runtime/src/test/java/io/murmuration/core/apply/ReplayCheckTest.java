@@ -27,6 +27,7 @@ import io.murmuration.core.apply.Payments.Queued;
 import io.murmuration.core.apply.Payments.Receipt;
 import io.murmuration.core.apply.Payments.Refusal;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.hash.Digest;
 import io.murmuration.machine.Applied;
@@ -41,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
@@ -243,6 +245,36 @@ class ReplayCheckTest {
 
         node.machine.snapshotNow();
         assertThat(node.tracker.skipped()).isEmpty();
+    }
+
+    /** The test converts the snapshot's state itself, because the Machine starts from a decoded one. */
+    @Test
+    void anEditedMigrationStopsAPlainStateThatHasFoldedNothingSinceItsSnapshot() {
+        ActorSystem<Void> migrated = RELEASES.system(ReplayCheckTest.class, "", "\"" + ACCOUNT + "\" = \"~ToCents\"");
+        StateMachine<Account> release = plain(PAYING);
+        JournaledMachine node = new JournaledMachine(codecs(system), release, FeatureLevel.LATEST);
+        LongFunction<Image<?>> snapshotWith = balance -> new JournaledMachine(
+                        codecs(system), plain(new Account(balance), PAYING), FeatureLevel.LATEST)
+                .machine
+                .appliedState()
+                .image();
+
+        node.snapshot = snapshotWith.apply(100);
+        node.restart(release).apply(new Payload.NoOp());
+        assertThat(node.tracker.hasStateAfter(0)).as("without a migration").isFalse();
+
+        node.snapshot = snapshotWith.apply(10_000);
+        assertThat(node.restart(codecs(migrated), release).alarm()).isEmpty();
+        assertThat(node.tracker.hasStateAfter(0)).isTrue();
+        node.noteState();
+        assertThat(node.tracker.hasStateAfter(node.log.size())).isFalse();
+
+        node.snapshot = snapshotWith.apply(1_000);
+        assertThat(node.restart(release).alarm()).contains("the state", "an edited migration");
+        node.snapshot = snapshotWith.apply(100);
+        assertThat(node.restart(codecs(system), release).alarm())
+                .as("after a rollback")
+                .isEmpty();
     }
 
     /** Stands for a number that its serializer prints as the JDK does. */

@@ -175,7 +175,8 @@ final class ReplayCheck {
             return null;
         }
         if (hash.isPresent() && form != null && form.isConclusive()) {
-            return changed(start + 1, index, "the state after them");
+            String hint = form.isMigrated() ? ", which can also come from an edited migration" : "";
+            return changed(start + 1, index, "the state after them" + hint);
         }
         skipped.add("the state");
         return null;

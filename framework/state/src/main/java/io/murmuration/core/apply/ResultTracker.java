@@ -41,6 +41,9 @@ public final class ResultTracker {
     private long snapshotAt;
     private long foldedAt = NONE;
 
+    /** The index of the snapshot that the state has been decoded from. */
+    private long restoredAt;
+
     /**
      * Results for the journal.
      *
@@ -65,6 +68,7 @@ public final class ResultTracker {
         this.digests = digests;
         this.sums = new ResultSums(digests, check::asNoted);
         this.check = check;
+        this.restoredAt = state.applied().index();
     }
 
     /** Whether the state may still turn out to be rewritten. Nothing of it may leave the replica until then. */
@@ -138,6 +142,7 @@ public final class ResultTracker {
     void restored() {
         check.startAt(state.applied().index());
         snapshotTaken();
+        restoredAt = snapshotAt;
         sums.clear();
         first = NONE;
         foldedAt = NONE;
@@ -188,13 +193,27 @@ public final class ResultTracker {
         return foldedAt;
     }
 
-    /** Whether there is a plain state whose hash may be noted, and a fold has run after an index. */
+    /** Whether there is a plain state whose hash may be noted, and that may have changed after an index. */
     public boolean hasStateAfter(long index) {
-        return foldedAt > index
+        return (foldedAt > index || isMigratedAfter(index))
                 && !isChecking()
                 && isActive()
                 && RowTable.of(state.state()) == null
                 && digests.ofState() != null;
+    }
+
+    /**
+     * A migration changes the state without a fold, so the hash is the only record of its result. A replay compares
+     * only the hashes after its snapshot's index, so this waits for any later entry.
+     */
+    private boolean isMigratedAfter(long index) {
+        ValueDigests.Form form = digests.ofState();
+        return restoredAt != NONE
+                && index <= restoredAt
+                && state.applied().index() > restoredAt
+                && state.rules().storesDigests()
+                && form != null
+                && form.isMigrated();
     }
 
     /** Hashes a plain state that no thread modifies; null if that is cancelled or fails. Thread-safe. */

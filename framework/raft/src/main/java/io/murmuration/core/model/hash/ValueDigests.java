@@ -26,6 +26,11 @@ public interface ValueDigests {
         default boolean isConclusive() {
             return true;
         }
+
+        /** Whether a migration may have converted such a value when it was decoded. */
+        default boolean isMigrated() {
+            return false;
+        }
     }
 
     /** The form of a command's replies, or null if they are not compared. */
