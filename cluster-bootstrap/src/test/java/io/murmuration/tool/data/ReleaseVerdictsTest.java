@@ -256,6 +256,31 @@ final class ReleaseVerdictsTest extends DataFiles {
         }
     }
 
+    /** The release has run on all members, and has written nothing. */
+    private Path idleUnder(Application release, Path backup) throws IOException {
+        FoldedService service = filled(release, 0, 8).restore(backup);
+        var schema = service.shards.getFirst().schema();
+        service.fold(0, new Payload.SchemaChanged(schema.description().text()));
+        service.fold(0, new Payload.SchemaChanged(schema.sampling().text()));
+        assertThat(schema.sampling()).isNull();
+        return service.backUp(next());
+    }
+
+    @Test
+    void anEditIsRefusedAfterAReleaseThatHasWrittenNothingUntilThatIsRolledBack() throws IOException {
+        try (Application doubling = migratingWith(Diaries.Doubled.class);
+                Application edited = migratingWith(Tripled.class);
+                Application corrected = migratingWith(Corrected.class)) {
+            Path idle = idleUnder(doubling, filled(FIRST, 0, 8).backUp(next()));
+
+            assertLines(check(doubling, idle));
+            assertLines(check(edited, idle), "breaking: The migration of .* reads version 1 differently.*to 3");
+            assertThatThrownBy(() -> refusalsOf(edited, idle)).hasMessageContaining("reads version 1 differently");
+            assertThat(refusalsOf(doubling, idleUnder(corrected, idle))).isEmpty();
+            assertThat(refusalsOf(edited, idleUnder(FIRST, idle))).isEmpty();
+        }
+    }
+
     @Test
     void aMigrationMayChangeForAVersionThatNoValueHas() throws IOException {
         try (Application doubling = migratingWith(Diaries.Doubled.class);

@@ -563,6 +563,13 @@ public class GroupCodec implements Codec {
         return migrationSamples.mistakesSince(ReleaseFacts.parse(facts), this::formOf);
     }
 
+    @Override
+    public String samplesBeyond(String facts, String earlier) {
+        return migrationVersions().isEmpty()
+                ? ""
+                : ReleaseFacts.parse(releaseFacts).samplesBeyond(ReleaseFacts.parse(facts), earlier);
+    }
+
     public MigrationSamples migrationSamples() {
         return migrationSamples;
     }

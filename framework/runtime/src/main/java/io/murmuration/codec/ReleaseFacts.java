@@ -16,7 +16,6 @@ import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.StoredSchema;
-import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.spi.EntitySchema;
 import io.murmuration.machine.spi.EntityState;
 import java.io.ByteArrayInputStream;
@@ -249,6 +248,37 @@ public record ReleaseFacts(Map<String, List<String>> items) {
         return found;
     }
 
+    /** See {@link Codec#samplesBeyond}. */
+    String samplesBeyond(ReleaseFacts adopted, String earlier) {
+        ReleaseFacts kept = parse(earlier);
+        Map<String, String> adoptedForms = adopted.migratedForms();
+        Map<String, String> keptForms = kept.migratedForms();
+        ReleaseFacts added = new ReleaseFacts(new TreeMap<>());
+        migratedForms().forEach((type, form) -> {
+            if (!form.equals(adoptedForms.get(type))) {
+                (form.equals(keptForms.get(type)) ? kept : this).copySamples(type, added);
+            }
+        });
+        return added.equals(kept) ? earlier : added.items.isEmpty() ? "" : added.text();
+    }
+
+    /** By each type with samples, the manifest of their results, which has the versions of its migrations. */
+    private Map<String, String> migratedForms() {
+        Map<String, String> forms = new TreeMap<>();
+        about(Topic.MIGRATION).forEach((name, sample) -> forms.put(name.split(" ", -1)[0], sample.get(2)));
+        return forms;
+    }
+
+    private void copySamples(String type, ReleaseFacts to) {
+        for (Topic topic : List.of(Topic.MIGRATION_CODE, Topic.MIGRATION, Topic.MIGRATION_VARIANT)) {
+            about(topic).forEach((name, fields) -> {
+                if (name.split(" ", -1)[0].equals(type)) {
+                    to.put(topic, name, fields);
+                }
+            });
+        }
+    }
+
     /** The stored form, which is one word. */
     String text() {
         Map<String, List<String>> kept = new TreeMap<>(items);
@@ -283,9 +313,12 @@ public record ReleaseFacts(Map<String, List<String>> items) {
 
     /** Those of the last release that all running voters have had. They are empty below feature level 8. */
     public static ReleaseFacts in(@Nullable StoredSchema schema) {
-        TypeFingerprint stored =
-                schema == null ? null : schema.history().adopted().get(DeclaredSchema.FACTS);
-        return parse(stored == null ? "" : stored.shape());
+        return parse(DeclaredSchema.recorded(schema, DeclaredSchema.FACTS));
+    }
+
+    /** The {@link DeclaredSchema#SAMPLES} of a later release, which has not written anything. */
+    public static ReleaseFacts samplesIn(@Nullable StoredSchema schema) {
+        return parse(DeclaredSchema.recorded(schema, DeclaredSchema.SAMPLES));
     }
 
     /** Reverses {@link #text}. */

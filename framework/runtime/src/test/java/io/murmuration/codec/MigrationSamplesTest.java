@@ -196,6 +196,20 @@ final class MigrationSamplesTest {
                 .satisfies(change -> assertThat(change.text()).contains("its code is the same"));
     }
 
+    /** Otherwise the later samples could show a difference that the earlier ones miss, and prevent a rollback. */
+    @Test
+    void theFirstSamplesOfAVersionAreKeptUntilAReleaseIsAdopted() {
+        edit = loan -> loan.put("reader", "first");
+        Codec first = codecOf(SYSTEM);
+        String samples = first.samplesBeyond("", "");
+        edit = loan -> loan.put("reader", "second");
+        Codec second = codecOf(SYSTEM);
+
+        assertThat(editsSince(samples)).hasSize(1);
+        assertThat(second.samplesBeyond("", samples)).isEqualTo(samples);
+        assertThat(second.samplesBeyond(first.releaseFacts(), samples)).isEmpty();
+    }
+
     static final class Periods {
         static int endOfYear(int period) {
             int days = 0;

@@ -85,6 +85,15 @@ final class RolloutMutants {
                 Mutant.of("unrecorded releases count as one", SOURCE, "nodes refuse the release that a canary follows")
                         .patch("core/log/MemberReleases.java", "fit.facts().equals(state.fit().facts())", "true")
                         .caughtByUnitTest(BAD + "aCanaryRecordsNoFactsThoughTheGroupWasIdleUnderTheLastRelease"),
+                Mutant.of("canary records its samples", SOURCE, "nodes refuse the release that a canary follows")
+                        .patch("core/apply/leader/SchemaPlanner.java", "reports.allHaveOwnCode(now)", "now != -1")
+                        .caughtByUnitTest(BAD + "anIdleGroupRecordsTheSamplesOnceAllMembersHaveThemAndAdoptsNothing"),
+                Mutant.of("idle group records no samples", SOURCE, "a canary serves an edited migration")
+                        .patch("core/apply/leader/SchemaPlanner.java", "reports.allHaveOwnCode(now)", "now == -1")
+                        .caughtByUnitTest(BAD + "anIdleGroupRecordsTheSamplesOnceAllMembersHaveThemAndAdoptsNothing"),
+                Mutant.of("snapshot keeps withdrawn samples", SOURCE, "one node refuses the corrected release")
+                        .patch("core/apply/SchemaEntries.java", " || withdrawsSamples(change, table)", "")
+                        .caughtByUnitTest(BAD + "anIdleGroupRecordsTheSamplesOnceAllMembersHaveThemAndAdoptsNothing"),
                 Mutant.of("canary records its facts", SOURCE, "check-release approves the bad release")
                         .patch(GUARD, " || own.type().equals(DeclaredSchema.FACTS)", "")
                         .caughtByUnitTest(BAD + "theFactsOfAReleaseAreRecordedOnceAllVotersHaveIt"),

@@ -569,6 +569,18 @@ public interface Codec {
         return Map.of();
     }
 
+    /**
+     * Returns the samples of this release's migrations whose versions the facts of another release lack.
+     *
+     * @param facts the {@link #releaseFacts} of that release, or nothing
+     * @param earlier an earlier result, whose samples are kept for the versions that this release has too
+     * @return a word for {@link #editedMigrations}, or nothing; {@code earlier} if that has the same samples
+     * @since 0.6.0
+     */
+    default String samplesBeyond(String facts, String earlier) {
+        return "";
+    }
+
     /** Thrown when a value cannot be encoded or decoded. */
     class CodecException extends RuntimeException {
         private static final long serialVersionUID = 1L;

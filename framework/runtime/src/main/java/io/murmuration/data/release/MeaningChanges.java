@@ -210,11 +210,14 @@ final class MeaningChanges {
         if (stored == null || !(codec instanceof GroupCodec own)) {
             return;
         }
-        own.migrationSamples().changesSince(before).stream()
+        ReleaseFacts later = ReleaseFacts.samplesIn(stored);
+        Stream.of(before, later)
+                .flatMap(facts -> own.migrationSamples().changesSince(facts).stream())
                 .filter(change -> !change.isMistake())
                 .forEach(change -> report.add(STEP, change.text()));
         Set<String> uncompared =
                 own.migrationSamples().uncompared(before, stored.migrations().keySet());
+        uncompared = own.migrationSamples().uncompared(later, uncompared);
         if (!uncompared.isEmpty()) {
             report.skipped("No samples could be compared for the migration of "
                     + Printable.of(String.join(", ", uncompared), 300)

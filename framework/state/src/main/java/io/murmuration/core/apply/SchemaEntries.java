@@ -4,6 +4,7 @@ import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.rows.RowInput;
 import io.murmuration.core.apply.rows.RowOutput;
 import io.murmuration.core.apply.rows.RowTimers;
+import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -44,7 +45,8 @@ public final class SchemaEntries {
                     null);
         }
         boolean describes = change.step() == Step.DESCRIBE;
-        if (change.step() == Step.DROP || (describes && isFirstForData(Objects.requireNonNull(state.table())))) {
+        RowTable table = Objects.requireNonNull(state.table());
+        if (change.step() == Step.DROP || (describes && isFirstForData(table)) || withdrawsSamples(change, table)) {
             // Later releases are checked against the description in the snapshot.
             state.wantSnapshot();
         }
@@ -66,6 +68,13 @@ public final class SchemaEntries {
         if ((describes || change.step() == Step.DROP) && !state.defersSchemaCheck()) {
             requireReadable(state, index);
         }
+    }
+
+    /** After a rollback, they must not refuse a corrected release. */
+    private static boolean withdrawsSamples(SchemaChange change, RowTable table) {
+        return change.step() == Step.ADOPT
+                && change.detail().startsWith(DeclaredSchema.SAMPLES)
+                && DeclaredSchema.hasSamples(table);
     }
 
     private static boolean isFirstForData(RowTable table) {

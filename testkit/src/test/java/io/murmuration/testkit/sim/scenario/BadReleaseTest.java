@@ -435,11 +435,37 @@ final class BadReleaseTest {
     }
 
     private String recordedFacts() {
-        return StoredSchema.read(group.leader().machine().appliedState().table())
-                .history()
-                .adopted()
-                .get(DeclaredSchema.FACTS)
-                .shape();
+        return recorded(DeclaredSchema.FACTS);
+    }
+
+    private String recorded(String entry) {
+        return DeclaredSchema.recorded(
+                StoredSchema.read(group.leader().machine().appliedState().table()), entry);
+    }
+
+    @Test
+    void anIdleGroupRecordsTheSamplesOnceAllMembersHaveThemAndAdoptsNothing() {
+        Release next = release("Count", "Tick");
+        beginCanary(GOOD, new Code("1", "old", ""), next, new Code("2", "new", ""));
+        deploy(next, second);
+        assertThat(group.transferTo(first).failure).isNull();
+        group.pass(120_000);
+        assertThat(recorded(DeclaredSchema.SAMPLES)).isEmpty();
+
+        deploy(next, third);
+        assertThat(recorded(DeclaredSchema.SAMPLES)).isEqualTo("new");
+        assertThat(recordedFacts()).isEqualTo("old");
+
+        long recordedAt = first.machine().applied().index();
+        deploy(GOOD, first, second, third);
+        assertThat(recorded(DeclaredSchema.SAMPLES)).as("after a rollback").isEmpty();
+        assertThat(group.nodes())
+                .allMatch(node -> node.disk().snapshots().higherKey(recordedAt) != null, "has a snapshot without them");
+
+        deploy(next, first, second, third);
+        add("a");
+        assertThat(recorded(DeclaredSchema.SAMPLES)).as("after a write").isEmpty();
+        assertThat(recordedFacts()).isEqualTo("new");
     }
 
     record Added(String type) implements Typed {}

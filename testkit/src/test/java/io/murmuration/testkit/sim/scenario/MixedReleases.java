@@ -119,6 +119,12 @@ final class MixedReleases extends EngineGroup {
             return code.facts();
         }
 
+        /** All its facts stand for its samples. */
+        @Override
+        public String samplesBeyond(String facts, String earlier) {
+            return code.facts().equals(facts) ? "" : code.facts();
+        }
+
         @Override
         public String storedName(Class<?> type) {
             return type.getSimpleName();

@@ -169,12 +169,20 @@ record ReleaseGuard(AppliedState<?> state, DryRun request, BiPredicate<String, S
         List<String> adopted = Stream.concat(
                         accepted.stream().flatMap(TypeHistory.Loss::accepted),
                         types.unknown().stream().filter(this::mayAdopt))
-                .map(TypeFingerprint::text)
+                .flatMap(this::entriesFor)
                 .toList();
         if (!adopted.isEmpty() && request.mayPrepend()) {
             throw new Postponed(request.after(new Payload.SchemaChanged(
                     new SchemaChange(SchemaChange.Step.ADOPT, "", String.join("\n", adopted)).text())));
         }
+    }
+
+    /** A release's facts include its samples. */
+    private Stream<String> entriesFor(TypeFingerprint own) {
+        return own.type().equals(DeclaredSchema.FACTS)
+                        && DeclaredSchema.hasSamples(Objects.requireNonNull(state.table()))
+                ? Stream.of(own.text(), DeclaredSchema.NO_SAMPLES)
+                : Stream.of(own.text());
     }
 
     private boolean mayAdopt(TypeFingerprint own) {

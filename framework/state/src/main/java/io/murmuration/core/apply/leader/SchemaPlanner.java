@@ -35,6 +35,9 @@ final class SchemaPlanner {
     /** The pause of a blocked build in an idle group, where only memory can have changed. */
     private static final long IDLE_RETRY_NANOS = 10 * SchemaReports.REPEAT_NANOS;
 
+    /** The longest pause between two requests for the members' releases. A rollout may remain unfinished for days. */
+    private static final long SAMPLING_PAUSE_NANOS_MAX = 60 * SchemaReports.REPEAT_NANOS;
+
     private final AppliedState<?> state;
     private final ReplicaSchema schema;
     private final SchemaReports reports;
@@ -53,6 +56,8 @@ final class SchemaPlanner {
     private long turn;
     private long askAt = Deadline.NEVER;
     private long wakeAt = Deadline.NEVER;
+    private long samplingSince = Deadline.NEVER;
+    private long samplingAskAt;
 
     /** The last step of a build, and how many other entries preceded it. */
     private record Attempt(long nanos, long otherEntries) {}
@@ -111,6 +116,13 @@ final class SchemaPlanner {
         SchemaChange repair = repair(indices, now);
         if (repair != null) {
             return repair;
+        }
+        if (schema.sampling() == null) {
+            samplingSince = Deadline.NEVER;
+        } else if (reports.allHaveOwnCode(now)) {
+            return schema.sampling();
+        } else {
+            askForSampling(now);
         }
         List<SchemaChange> steps = new ArrayList<>();
         Set<String> outdated = reports.stale(SchemaReport::outdated, now).keySet();
@@ -198,6 +210,20 @@ final class SchemaPlanner {
             reports.ask();
         }
         wakeAt = Deadline.earlier(wakeAt, askAt);
+    }
+
+    /** The pause grows to an eighth of the time that it has waited. */
+    private void askForSampling(long now) {
+        if (samplingSince == Deadline.NEVER) {
+            samplingSince = Deadline.after(now, 0);
+            samplingAskAt = samplingSince;
+        }
+        if (Deadline.due(samplingAskAt, now)) {
+            samplingAskAt = Deadline.after(
+                    now, Math.clamp((now - samplingSince) / 8, SchemaReports.REPEAT_NANOS, SAMPLING_PAUSE_NANOS_MAX));
+            reports.ask();
+        }
+        wakeAt = Deadline.earlier(wakeAt, samplingAskAt);
     }
 
     /** Each attempt is an entry, so an idle group makes only one that is likely to succeed. */

@@ -62,10 +62,15 @@ final class SchemaReports {
         if (!schema.isStored()) {
             repeatAt = Deadline.NEVER;
         } else if (asked || schema.indices() != reported || Deadline.due(repeatAt, now)) {
+            // This may be the last member of a rollout. The leader then need not wait for its next request.
+            boolean asks = schema.indices() != reported
+                    && schema.sampling() != null
+                    && !ownCode().isEmpty();
             reported = schema.indices();
-            SchemaReport own = own(false);
+            SchemaReport own = own(asks);
             boolean stale = !own.outdated().isEmpty() || !own.mismatched().isEmpty() || hasOtherDigest();
             if (asked
+                    || asks
                     || stale
                     || repeatAt != Deadline.NEVER
                     || !schema.unbuilt().isEmpty()
@@ -97,7 +102,7 @@ final class SchemaReports {
 
     /** Empty if it is unknown, or not needed. */
     String ownCode() {
-        return state.rules().storesDigests() && !schema.kinds().indexIds().isEmpty()
+        return state.rules().storesDigests() && (!schema.kinds().indexIds().isEmpty() || schema.sampling() != null)
                 ? state.blueprint().codec().releaseDigest()
                 : "";
     }
@@ -160,6 +165,12 @@ final class SchemaReports {
             SchemaReport report = fresh(peer, now);
             return report != null && agrees.test(report);
         });
+    }
+
+    /** Whether every member has lately reported this node's code, which must be known. */
+    boolean allHaveOwnCode(long now) {
+        String code = ownCode();
+        return !code.isEmpty() && allConfirm(report -> report.digest().startsWith(code + "."), now);
     }
 
     /** Whether a member has lately reported that it lacks an index. */

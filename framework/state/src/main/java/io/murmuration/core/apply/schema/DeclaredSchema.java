@@ -4,7 +4,9 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.internal.TypeHistory;
@@ -31,6 +33,15 @@ public final class DeclaredSchema {
 
     /** The entry of the history whose shape is {@link Codec#releaseFacts}. A change of it replaces no description. */
     public static final String FACTS = "!";
+
+    /**
+     * The entry whose shape is {@link Codec#samplesBeyond} the {@link #FACTS}. A group records it without waiting for a
+     * write. It adopts no release, so the previous one keeps its protection and its retention.
+     */
+    public static final String SAMPLES = "!!";
+
+    /** The fingerprint that removes the {@link #SAMPLES}. */
+    public static final String NO_SAMPLES = SAMPLES + "~";
 
     private DeclaredSchema() {}
 
@@ -96,13 +107,34 @@ public final class DeclaredSchema {
         return facts != null && !facts.equals(other.history().adopted().getOrDefault(FACTS, facts));
     }
 
-    /** The {@linkplain Codec#editedMigrations mistakes} that the recorded {@link #FACTS} show in a release. */
+    /** The {@link #FACTS} or {@link #SAMPLES} of a description, or nothing. */
+    public static String recorded(@Nullable StoredSchema stored, String entry) {
+        TypeFingerprint found =
+                stored == null ? null : stored.history().adopted().get(entry);
+        return found == null ? "" : found.shape();
+    }
+
+    /** Whether a state has {@link #SAMPLES}. */
+    public static boolean hasSamples(Cells cells) {
+        return !recorded(StoredSchema.read(cells), SAMPLES).isEmpty();
+    }
+
+    /** The change that makes the {@link #SAMPLES} those of a release, or null if they are. */
+    static @Nullable SchemaChange sampling(StoredSchema stored, Codec codec) {
+        String earlier = recorded(stored, SAMPLES);
+        String samples = codec.samplesBeyond(recorded(stored, FACTS), earlier);
+        return samples.equals(earlier) ? null : new SchemaChange(SchemaChange.Step.ADOPT, "", SAMPLES + "~" + samples);
+    }
+
+    /** The {@linkplain Codec#editedMigrations mistakes} of a release. The adopted one has none, so it can return. */
     public static Map<String, Predicate<Encoded>> editedMigrations(@Nullable StoredSchema stored, Codec codec) {
-        TypeFingerprint facts =
-                stored == null ? null : stored.history().adopted().get(FACTS);
-        return facts == null || facts.shape().equals(codec.releaseFacts())
-                ? Map.of()
-                : codec.editedMigrations(facts.shape());
+        Map<String, Predicate<Encoded>> mistakes = new TreeMap<>();
+        if (!recorded(stored, FACTS).equals(codec.releaseFacts())) {
+            Stream.of(recorded(stored, FACTS), recorded(stored, SAMPLES))
+                    .filter(samples -> !samples.isEmpty())
+                    .forEach(samples -> mistakes.putAll(codec.editedMigrations(samples)));
+        }
+        return mistakes;
     }
 
     /** The classes of the JDK that are stored on their own, which no shape shows. */

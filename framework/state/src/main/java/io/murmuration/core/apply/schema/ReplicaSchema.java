@@ -85,7 +85,8 @@ public final class ReplicaSchema {
             Set<String> dropped,
             Set<String> undescribed,
             boolean otherRelations,
-            boolean otherFacts) {}
+            boolean otherFacts,
+            @Nullable SchemaChange sampling) {}
 
     public ReplicaSchema(StateMachine<?> machine, Codec codec, EntityStore store) {
         this.machine = machine;
@@ -108,7 +109,10 @@ public final class ReplicaSchema {
 
     /** Sets whether the feature level has {@link DeclaredSchema#FACTS}. */
     public void storesFacts(boolean stored) {
-        comparison = stored == withFacts ? comparison : null;
+        if (stored != withFacts) {
+            comparison = null;
+            indices = null; // The leader then plans again.
+        }
         withFacts = stored;
     }
 
@@ -302,7 +306,8 @@ public final class ReplicaSchema {
                     check.stored().dropped(),
                     undescribed,
                     !kinds.relations().equals(check.stored().relations().keySet()),
-                    DeclaredSchema.differInFacts(check.stored(), check.declared()));
+                    DeclaredSchema.differInFacts(check.stored(), check.declared()),
+                    stored && withFacts ? DeclaredSchema.sampling(check.stored(), codec) : null);
         }
         return comparison;
     }
@@ -399,6 +404,11 @@ public final class ReplicaSchema {
     /** Whether the state has the {@link DeclaredSchema#FACTS} of another release. */
     public boolean hasOtherFacts() {
         return comparison().otherFacts();
+    }
+
+    /** The change that records this release's {@link DeclaredSchema#SAMPLES}, or null if none is needed. */
+    public @Nullable SchemaChange sampling() {
+        return comparison().sampling();
     }
 
     /** Whether the state has a description. */
