@@ -44,7 +44,7 @@ record BoundEncoder(Serialization serialization, Serializer serializer, RoundTri
     }
 
     @Override
-    public CheckedState encodeState(Object state, long bytesMax, boolean tagged) {
+    public CheckedState encodeState(Object state, long bytesMax, int featureLevel) {
         Encoded whole = write(state, bytesMax);
         EncodedState encoded = new EncodedState(whole.serializer(), whole.manifest(), Blocks.of(whole.bytes()));
         try {

@@ -14,6 +14,7 @@ import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
+import io.murmuration.core.model.FeatureLevel;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
@@ -32,10 +33,10 @@ record CborEncoder(CborMapping form, RoundTrip roundTrip) implements ValueEncode
     }
 
     @Override
-    public CheckedState encodeState(Object state, long bytesMax, boolean tagged) {
+    public CheckedState encodeState(Object state, long bytesMax, int featureLevel) {
         return orBase(
-                tagged,
-                mode -> encodeStateOnce(state, bytesMax, mode),
+                featureLevel >= FeatureLevel.TAGGED_ENCODING,
+                mode -> encodeStateOnce(state, bytesMax, mode, featureLevel >= FeatureLevel.BOUNDED_REPLIES),
                 result -> result.difference() == null
                         || result.difference().severity() == Difference.Severity.CLASS_ONLY);
     }
@@ -74,15 +75,15 @@ record CborEncoder(CborMapping form, RoundTrip roundTrip) implements ValueEncode
         });
     }
 
-    private CheckedState encodeStateOnce(Object state, long bytesMax, boolean tagged) {
+    private CheckedState encodeStateOnce(Object state, long bytesMax, boolean tagged, boolean keepsViews) {
         Written written = ValueEncoder.attempt(state, UNENCODABLE, () -> {
             try {
-                return write(state, bytesMax, tagged ? WriteMode.TAGGED : WriteMode.BASE);
+                return write(state, bytesMax, tagged ? WriteMode.TAGGED : WriteMode.BASE, keepsViews);
             } catch (JacksonException e) {
                 if (!tagged || ClassUtil.getRootCause(e) instanceof Blocks.TooLargeException) {
                     throw e;
                 }
-                return write(state, bytesMax, WriteMode.ESCAPED);
+                return write(state, bytesMax, WriteMode.ESCAPED, keepsViews);
             }
         });
         EncodedState encoded = new EncodedState(CborSerializer.IDENTIFIER, form.manifest(), written.bytes());
@@ -106,10 +107,10 @@ record CborEncoder(CborMapping form, RoundTrip roundTrip) implements ValueEncode
 
     private record Written(Blocks bytes, LargeContainers large) {}
 
-    private Written write(Object state, long bytesMax, WriteMode mode) throws IOException {
+    private Written write(Object state, long bytesMax, WriteMode mode, boolean keepsViews) throws IOException {
         BlocksOutput blocks = new BlocksOutput(bytesMax);
         LargeContainers large = new LargeContainers(blocks::size, roundTrip);
-        form.write(state, mode, blocks, large);
+        form.write(state, mode, blocks, large, keepsViews);
         return new Written(blocks.written(), large);
     }
 }

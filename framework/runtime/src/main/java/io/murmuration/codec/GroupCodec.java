@@ -663,29 +663,31 @@ public class GroupCodec implements Codec {
         ValueEncoder declared = encoder(state, tagged);
         Verification<EncodedState> result;
         try {
-            result = verified(declared, state, bytesMax, tagged);
+            result = verified(declared, state, bytesMax, featureLevel);
         } catch (CodecException e) {
             if (!tagged && !(ClassUtil.getRootCause(e) instanceof Blocks.TooLargeException)) {
                 throw new CodecException(e.getMessage() + "; " + ACTIVATE, e);
             }
-            return inferred(declared, state, bytesMax).orElseThrow(() -> e);
+            return inferred(declared, state, bytesMax, featureLevel).orElseThrow(() -> e);
         }
         return result.failure() == null || !tagged
                 ? result
-                : inferred(declared, state, bytesMax).orElse(result);
+                : inferred(declared, state, bytesMax, featureLevel).orElse(result);
     }
 
     /**
      * Retries with inferred type arguments. A generic state is first tried as the reply type of the same class, whose
      * type arguments may differ.
      */
-    private Optional<Verification<EncodedState>> inferred(ValueEncoder declared, Object state, long bytesMax) {
+    private Optional<Verification<EncodedState>> inferred(
+            ValueEncoder declared, Object state, long bytesMax, int featureLevel) {
         if (!(declared instanceof CborEncoder tried)) {
             return Optional.empty();
         }
+        int level = Math.max(featureLevel, FeatureLevel.TAGGED_ENCODING);
         return inferredType(state)
                 .filter(type -> !type.toCanonical().equals(tried.form().type().toCanonical()))
-                .map(type -> verified(new CborEncoder(cbor.form(type), cbor.roundTrip()), state, bytesMax, true));
+                .map(type -> verified(new CborEncoder(cbor.form(type), cbor.roundTrip()), state, bytesMax, level));
     }
 
     private Optional<JavaType> inferredType(Object state) {
@@ -700,8 +702,8 @@ public class GroupCodec implements Codec {
     }
 
     private static Verification<EncodedState> verified(
-            ValueEncoder encoder, Object state, long bytesMax, boolean tagged) {
-        ValueEncoder.CheckedState checked = encoder.encodeState(state, bytesMax, tagged);
+            ValueEncoder encoder, Object state, long bytesMax, int featureLevel) {
+        ValueEncoder.CheckedState checked = encoder.encodeState(state, bytesMax, featureLevel);
         Difference difference = checked.difference();
         String failure = null;
         if (checked.heapTooSmall()) {
@@ -709,7 +711,9 @@ public class GroupCodec implements Codec {
                     + " MiB is too small to decode and verify it; raise -Xmx";
         } else if (difference != null && difference.severity() != Difference.Severity.CLASS_ONLY) {
             failure = "decoding changes the state, as " + difference.toString(state) + "; "
-                    + (tagged ? "deploy a version whose state survives encoding" : ACTIVATE);
+                    + (featureLevel >= FeatureLevel.TAGGED_ENCODING
+                            ? "deploy a version whose state survives encoding"
+                            : ACTIVATE);
         }
         return new Verification<>(checked.encoded(), failure);
     }
@@ -724,6 +728,11 @@ public class GroupCodec implements Codec {
                     StoredNumbers.whyNoConversion(foreign.getClass().getName()), null);
         }
         return declared == null ? value : StoredNumbers.as(value, declared);
+    }
+
+    @Override
+    public boolean isAltered(Encoded stored, Object decoded) {
+        return ReleaseFacts.attempt(() -> RewrittenValues.lostFrom(stored, decoded, this)) != null;
     }
 
     @Override

@@ -24,8 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SimpleTimeZone;
 import java.util.TimeZone;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +58,13 @@ class CodecAcrossNodesTest {
 
     record ReorderedPlan(
             @JsonFormat(shape = JsonFormat.Shape.NUMBER) List<Reordered> tiers) {}
+
+    record Route(List<String> stops, Set<String> tags, Optional<String> note) implements Command<Void> {
+        Route {
+            stops = stops.stream().sorted().toList();
+            tags = new TreeSet<>(tags);
+        }
+    }
 
     record Note(Optional<JsonNode> extra, Optional<Optional<String>> text, Optional<OptionalInt> count)
             implements Command<Void> {}
@@ -156,6 +165,16 @@ class CodecAcrossNodesTest {
                 new AnnotationDigest(any -> "same", CODECS.cbor().mapper());
 
         assertThat(digest.of(Plan.class)).isNotEqualTo(digest.of(ReorderedPlan.class));
+    }
+
+    @Test
+    void aReorderedListIsAlteredButNotAReorderedSetOrANewField() throws IOException {
+        Codec codec = CODECS.of(Route.class);
+        Encoded unsorted = stored(Route.class, Map.of("stops", List.of("b", "a"), "tags", List.of()));
+        Encoded sorted = stored(Route.class, Map.of("stops", List.of("a", "b"), "tags", List.of("b", "a")));
+
+        assertThat(codec.isAltered(unsorted, codec.decode(unsorted))).isTrue();
+        assertThat(codec.isAltered(sorted, codec.decode(sorted))).isFalse();
     }
 
     @Test

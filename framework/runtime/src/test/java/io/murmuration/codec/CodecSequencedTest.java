@@ -5,19 +5,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Command;
 import java.io.IOException;
+import java.util.AbstractSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.SequencedCollection;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -36,6 +41,17 @@ class CodecSequencedTest {
     record Members(SequencedSet<String> names) implements Command<Void> {}
 
     record Scores(SequencedMap<String, Long> byName) implements Command<Void> {}
+
+    record Recent(Set<String> ids, Map<String, Long> prices) implements Command<Void> {
+        String afterWrites() {
+            ids.add("new");
+            prices.put("new", 2L);
+            prices.put("Z", 3L);
+            return toString();
+        }
+    }
+
+    record Abstract(AbstractSet<String> ids) implements Command<Void> {}
 
     private static <T> T copy(T value, Class<T> type) {
         return type.cast(CODECS.of(type).copy(value));
@@ -91,6 +107,57 @@ class CodecSequencedTest {
         assertThat(codec.compared(restored, codec.encode(restored)))
                 .as("what members compare if it is a reply")
                 .isEqualTo(codec.compared(value, encoded));
+    }
+
+    static Stream<Recent> reversed() {
+        SequencedSet<String> fromMap = Collections.newSequencedSetFromMap(new LinkedHashMap<>());
+        fromMap.addAll(NAMES);
+        SequencedMap<String, Long> large = new LinkedHashMap<>();
+        LongStream.range(0, 6_000).forEach(at -> large.put("product-" + at, at));
+        return Stream.of(
+                new Recent(
+                        new LinkedHashSet<>(NAMES).reversed(),
+                        filled(new LinkedHashMap<>()).reversed()),
+                new Recent(new LinkedHashSet<String>().reversed(), new LinkedHashMap<String, Long>().reversed()),
+                new Recent(new LinkedHashSet<>(large.keySet()).reversed(), large.reversed()),
+                new Recent(
+                        fromMap.reversed(),
+                        filled(new LinkedHashMap<>(16, 0.75f, true)).reversed()),
+                new Recent(
+                        Collections.synchronizedSet(new LinkedHashSet<>(NAMES).reversed()),
+                        Collections.synchronizedMap(
+                                filled(new LinkedHashMap<>()).reversed())));
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("reversed")
+    void aRestoredReversedViewAddsAtTheSameEnd(Recent state) {
+        Codec codec = CODECS.of(Recent.class);
+        Object once = codec.decodeState(codec.encodeState(state, Long.MAX_VALUE));
+        Recent twice = (Recent) codec.decodeState(codec.encodeState(once, Long.MAX_VALUE));
+
+        assertThat(twice.afterWrites()).isEqualTo(state.afterWrites());
+    }
+
+    @Test
+    void commandsEntitiesAndEarlierLevelsStoreAReversedViewAsItsCopy() {
+        Codec codec = CODECS.of(Recent.class);
+        Recent view = reversed().findFirst().orElseThrow();
+        Recent copy = new Recent(new LinkedHashSet<>(view.ids()), new LinkedHashMap<>(view.prices()));
+        int released = FeatureLevel.BOUNDED_REPLIES - 1;
+
+        assertThat(codec.encode(view)).isEqualTo(codec.encode(copy));
+        assertThat(codec.encodeEntity(view)).isEqualTo(codec.encodeEntity(copy));
+        assertThat(codec.encodeAndVerifyState(view, Long.MAX_VALUE, released))
+                .isEqualTo(codec.encodeAndVerifyState(copy, Long.MAX_VALUE, released));
+    }
+
+    @Test
+    void aReversedViewKeepsItsOrderInAFieldThatIsDeclaredAsAClass() {
+        Codec codec = CODECS.of(Abstract.class);
+        Abstract state = new Abstract((AbstractSet<String>) new LinkedHashSet<>(NAMES).reversed());
+
+        assertThat(codec.decodeState(codec.encodeState(state, Long.MAX_VALUE))).hasToString(state.toString());
     }
 
     @Test

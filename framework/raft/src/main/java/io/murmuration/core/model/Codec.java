@@ -334,6 +334,18 @@ public interface Codec {
     }
 
     /**
+     * Returns whether decoding has changed a stored value, for example in a constructor that sorts a list.
+     *
+     * @param stored its stored form
+     * @param decoded what that form was decoded to
+     * @return false if it is unchanged, or the codec cannot tell
+     * @since 0.6.0
+     */
+    default boolean isAltered(Encoded stored, Object decoded) {
+        return false;
+    }
+
+    /**
      * Returns the canonical form of a value, which nodes hash to detect divergence. Equal values have equal canonical
      * bytes, regardless of the iteration order of their maps and sets. These bytes are never decoded.
      *

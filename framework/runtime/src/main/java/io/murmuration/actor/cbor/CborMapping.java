@@ -22,6 +22,7 @@ import io.murmuration.codec.cbor.MigrationModule;
 import io.murmuration.codec.cbor.PlainRecordReader;
 import io.murmuration.codec.cbor.PlainRecordWriter;
 import io.murmuration.codec.cbor.ReachableClasses;
+import io.murmuration.codec.cbor.ReversedViews;
 import io.murmuration.codec.cbor.UnorderedHash;
 import io.murmuration.codec.cbor.WriteMode;
 import java.io.ByteArrayOutputStream;
@@ -165,7 +166,15 @@ public final class CborMapping {
     /** Writes in exactly this mode, and records the large containers in {@code large} unless it is null. */
     public void write(Object value, WriteMode mode, OutputStream to, @Nullable LargeContainers large)
             throws IOException {
+        write(value, mode, to, large, false);
+    }
+
+    /** Like the other {@code write}, and can preserve {@link ReversedViews}. */
+    public void write(
+            Object value, WriteMode mode, OutputStream to, @Nullable LargeContainers large, boolean keepsViews)
+            throws IOException {
         ObjectWriter writer = Objects.requireNonNull(writers.get(mode));
+        writer = keepsViews ? writer.withAttribute(ReversedViews.class, true) : writer;
         writer = large == null ? writer : writer.withAttribute(LargeContainers.class, large);
         try (JsonGenerator out = writer.createGenerator(to)) {
             writer.writeValue(mode.escapes() ? new EscapingGenerator(out) : out, value);

@@ -20,6 +20,7 @@ import io.murmuration.core.model.ReleaseFit;
 import io.murmuration.core.model.ReleaseFit.Adoption;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.core.model.text.Printable;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.internal.CellKeys;
@@ -49,6 +50,7 @@ final class EntityScanDriver {
     private static final long CATCH_UP_NANOS_MAX = 120_000_000_000L;
 
     private static final long DIGEST_POLL_NANOS = 50_000_000;
+    private static final int KEY_CHARS_MAX = 200;
 
     private final ReplicaId replica;
     private final Machine<?> core;
@@ -67,6 +69,7 @@ final class EntityScanDriver {
     private boolean hadTurn;
     private boolean closedForPause;
     private boolean listed;
+    private boolean warnedOfAltered;
     private long sliceAt = Deadline.NEVER;
     private long reportAt = Deadline.NEVER;
 
@@ -460,6 +463,7 @@ final class EntityScanDriver {
         // The slice shows an earlier state. A result may have replaced a value before its key was known.
         outdated |= lastResult > scannedIndex && found.isAnyNew(slice.unreadable());
         found.add(slice);
+        warnOfAltered(result.scan().altered());
         if (slice.failure() != null) {
             clean.doubt();
         }
@@ -480,6 +484,20 @@ final class EntityScanDriver {
             }
         } else {
             sliceAt = node.nextTurn(host.nanos());
+        }
+    }
+
+    /** It holds no rollout, because a node cannot tell whether the application intends the change. */
+    private void warnOfAltered(@Nullable String key) {
+        if (key != null && !warnedOfAltered) {
+            warnedOfAltered = true;
+            host.log()
+                    .warn(
+                            "[{} machine] this release reads stored values as other values, and a write makes that"
+                                    + " permanent (a constructor, alias or annotation changes them; unless you intend"
+                                    + " that, deploy the previous release, and run murmuration check-release) key={}",
+                            replica.label(),
+                            Printable.of(key, KEY_CHARS_MAX));
         }
     }
 

@@ -14,6 +14,8 @@ import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -118,6 +120,10 @@ record ContainerKind(int id, Class<?> type, Factory empty, Finisher finish) {
         return CborTags.FIRST_CONTAINER + COMPARATOR_CODES * id;
     }
 
+    boolean isReversedView() {
+        return type == SequencedSet.class || type == SequencedMap.class;
+    }
+
     boolean isPersistent() {
         return type.getName().startsWith("org.pcollections.");
     }
@@ -152,6 +158,7 @@ record ContainerKind(int id, Class<?> type, Factory empty, Finisher finish) {
                 HASH_MAP,
                 jdk(13, ConcurrentHashMap.class, (order, key) -> new ConcurrentHashMap<>()),
                 jdk(14, ConcurrentSkipListMap.class, (order, key) -> new ConcurrentSkipListMap<>(order))));
+        all.addAll(ReversedViews.kinds());
         try {
             all.addAll(PersistentKinds.all());
         } catch (LinkageError absent) {

@@ -158,6 +158,8 @@ final class ContainerReader extends JsonDeserializer<Object> implements Contextu
                     : declared.isTypeOrSubTypeOf(Set.class) ? set : null;
         } else if (kind.equals(ContainerKind.ENUM_SET) && !kind.fits(declared)) {
             kind = ContainerKind.LINKED_SET;
+        } else if (kind.isReversedView() && !kind.fits(declared)) {
+            kind = declared.isMapLikeType() ? ContainerKind.LINKED_MAP : ContainerKind.LINKED_SET;
         }
         if (kind != null && kind.fits(declared)) {
             return kind;

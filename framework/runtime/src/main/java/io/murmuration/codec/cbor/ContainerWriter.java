@@ -72,7 +72,8 @@ final class ContainerWriter extends ContainerSerializer<Object> implements Conte
             int tag = ContainerKind.tagOf(value);
             // Every map and set has a tag, so a reply has the same size on replicas that hold them in other classes.
             if (tag != ContainerKind.LIST.tag()) {
-                CborTags.write(out, tag);
+                boolean keepsViews = provider.getAttribute(ReversedViews.class) != null;
+                CborTags.write(out, keepsViews ? ReversedViews.tagOf(value, tag) : tag);
             }
         }
         if (pairs) {

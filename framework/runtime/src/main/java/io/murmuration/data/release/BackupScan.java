@@ -3,6 +3,7 @@ package io.murmuration.data.release;
 import static io.murmuration.data.release.Verdict.BREAKING;
 import static io.murmuration.data.release.Verdict.STEP;
 
+import io.murmuration.codec.RewrittenValues;
 import io.murmuration.core.apply.feed.EventRow;
 import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.leader.UnreadableValues;

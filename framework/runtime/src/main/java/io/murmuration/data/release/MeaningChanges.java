@@ -200,7 +200,7 @@ final class MeaningChanges {
                 .forEach(type -> report.add(
                         STEP,
                         "The Jackson annotations of " + type
-                                + " change, or the constants of that annotated enum."
+                                + " change, or the constants of an enum that they apply to."
                                 + " They decide its stored form, and running members do not compare them. Add a"
                                 + " migration, or test that each release reads what the other writes as"
                                 + " the same value."));

@@ -1,5 +1,7 @@
 package io.murmuration.data.release;
 
+import static io.murmuration.codec.RewrittenValues.simple;
+
 import io.murmuration.core.model.Codec;
 import java.util.HashMap;
 import java.util.Map;
@@ -7,7 +9,6 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -48,14 +49,5 @@ record StoredNames(Map<String, String> written, ReleaseReport report) {
         report.add(Verdict.SAFE, "The stored name " + former + " changes to " + name + ", and both are read.");
         report.hidesRollback("The backup does not show whether the previous release reads the name " + name + ".");
         return name;
-    }
-
-    /** The last word of a type or a part. */
-    static String simple(String name) {
-        return name.substring(IntStream.of('.', '$', Codec.PART_SEPARATOR)
-                        .map(name::lastIndexOf)
-                        .max()
-                        .orElseThrow()
-                + 1);
     }
 }

@@ -65,6 +65,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -72,7 +73,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
-import org.slf4j.helpers.NOPLogger;
+import org.slf4j.event.EventRecordingLogger;
+import org.slf4j.event.SubstituteLoggingEvent;
+import org.slf4j.helpers.SubstituteLogger;
 
 /** Runs the state machines of a leader and of a follower whose release cannot decode negative entities. */
 final class UnreadableEntitiesTest {
@@ -120,6 +123,9 @@ final class UnreadableEntitiesTest {
     private long replaysUntil;
     private boolean hasDigest = true;
     private int decoded;
+    private int sampled;
+    private boolean altersValues;
+    private final Queue<SubstituteLoggingEvent> logged = new ArrayDeque<>();
 
     @Test
     void aReplicaIsReadyBeforeItsScanAndThenNamesTheEntity() {
@@ -133,6 +139,32 @@ final class UnreadableEntitiesTest {
 
         assertThat(follower.finding()).contains("(count 1, first \"k9999\")", "Release 1 cannot read");
         assertThat(followersNode.running()).isEmpty();
+    }
+
+    @Test
+    void aReleaseThatAltersValuesWarnsOnceAndHoldsNoRollout() {
+        altersValues = true;
+        Member follower = follower(STRICT, image(10_000, key -> false));
+
+        pass(300);
+
+        assertThat(logged).singleElement().satisfies(event -> {
+            assertThat(event.getMessage()).contains("as other values");
+            assertThat(event.getArgumentArray()).contains("k0");
+        });
+        assertThat(follower.finding()).isEmpty();
+        assertThat(follower.announcesUnreadable()).isFalse();
+        assertThat(followersNode.running()).isEmpty();
+    }
+
+    @Test
+    void aScanEncodesOnlyASampleAgain() {
+        follower(STRICT, image(10_000, key -> false));
+
+        pass(300);
+
+        assertThat(sampled).isBetween(100, 300);
+        assertThat(logged).isEmpty();
     }
 
     @Test
@@ -701,6 +733,10 @@ final class UnreadableEntitiesTest {
         return (Codec) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Codec.class}, (proxy, method, arguments) -> {
                     decoded += method.getName().startsWith("decode") ? 1 : 0;
+                    if (method.getName().equals("isAltered")) {
+                        sampled++;
+                        return altersValues;
+                    }
                     try {
                         return method.getName().equals("decodingDigest") && !hasDigest
                                 ? ""
@@ -867,7 +903,7 @@ final class UnreadableEntitiesTest {
 
         @Override
         public Logger log() {
-            return NOPLogger.NOP_LOGGER;
+            return new EventRecordingLogger(new SubstituteLogger("test", logged, false), logged);
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.murmuration.core.apply.entities;
 
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
@@ -23,11 +24,18 @@ public final class EntityScan implements AutoCloseable {
     private static final int SLICE_ROWS_MAX = 4_096;
     private static final int ERROR_CHARS_MAX = 500;
 
+    // Encoding costs several times as much as decoding, so only a sample of the values is encoded again.
+    private static final int SAMPLE_FIRST = 32;
+    private static final int SAMPLE_INTERVAL = 61;
+    private static final int SAMPLE_BYTES_MAX = 64 << 10;
+
     private final RowCodec codec;
     private final IndexCheck indices;
     private final Predicate<byte[]> declared;
     private RowCursor rows;
     private byte @Nullable [] lastKey;
+    private long decoded;
+    private @Nullable String altered;
 
     /**
      * The result of one slice.
@@ -91,12 +99,30 @@ public final class EntityScan implements AutoCloseable {
         return indices.mismatched();
     }
 
+    /** The key of a sampled value that this release reads as another one, or null. Call it between slices. */
+    public @Nullable String altered() {
+        return altered;
+    }
+
+    private void sample(byte[] key, Encoded stored, Object value) {
+        boolean due = ++decoded <= SAMPLE_FIRST || decoded % SAMPLE_INTERVAL == 0;
+        if (due
+                && altered == null
+                && stored.bytes().length <= SAMPLE_BYTES_MAX
+                && codec.codec().isAltered(stored, value)) {
+            altered = CellKeys.describe(key);
+        }
+    }
+
     private @Nullable String whyUnreadable(Row row) {
         try {
             if (!CellKeys.holdsValue(row.key())) {
                 indices.add(row.key(), "");
             } else if (declared.test(row.key())) {
-                indices.add(row.key(), codec.codec().decodeCell(row.key(), Row.entityOf(row.value())));
+                Encoded stored = Row.entityOf(row.value());
+                Object value = codec.codec().decodeCell(row.key(), stored);
+                indices.add(row.key(), value);
+                sample(row.key(), stored, value);
             }
             return null;
         } catch (Throwable any) {

@@ -1,4 +1,4 @@
-package io.murmuration.data.release;
+package io.murmuration.codec;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -8,7 +8,6 @@ import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.actor.cbor.CborSerializer;
-import io.murmuration.codec.ReleaseFacts;
 import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.codec.cbor.ReachableClasses;
 import io.murmuration.core.model.Codec;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * now rounds it. The next write would make that permanent. It compares only the fields, their scalars and the indices
  * in lists, because the order of a set and the tags of collections can differ between two encodings of one value.
  */
-final class RewrittenValues {
+public final class RewrittenValues {
     private static final JsonFactory CBOR = Parsers.cbor();
 
     private RewrittenValues() {}
@@ -41,10 +41,12 @@ final class RewrittenValues {
     private record Scalar(String text, String indices) {}
 
     /** Returns a stored field and value that the decoded one lacks, or null. A migration may change anything. */
-    static @Nullable String lostFrom(Encoded stored, Object decoded, Codec codec) {
+    public static @Nullable String lostFrom(Encoded stored, Object decoded, Codec codec) {
+        if (stored.serializer() != CborSerializer.IDENTIFIER) {
+            return null;
+        }
         Encoded again = ReleaseFacts.attempt(() -> codec.encode(decoded));
         if (again == null
-                || stored.serializer() != CborSerializer.IDENTIFIER
                 || again.serializer() != stored.serializer()
                 || !again.manifest().equals(stored.manifest())
                 || Arrays.equals(again.bytes(), stored.bytes())) {
@@ -67,7 +69,16 @@ final class RewrittenValues {
 
     private static boolean hasFormerName(String scalar, Codec codec) {
         List<String> words = List.of(scalar.split(" = ", 2));
-        return codec.otherNames().keySet().stream().map(StoredNames::simple).anyMatch(words::contains);
+        return codec.otherNames().keySet().stream().map(RewrittenValues::simple).anyMatch(words::contains);
+    }
+
+    /** The last word of a type or a part. */
+    public static String simple(String name) {
+        return name.substring(IntStream.of('.', '$', Codec.PART_SEPARATOR)
+                        .map(name::lastIndexOf)
+                        .max()
+                        .orElseThrow()
+                + 1);
     }
 
     /** The names that only components of the type {@code List} have. */
