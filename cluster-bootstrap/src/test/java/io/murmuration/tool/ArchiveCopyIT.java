@@ -287,11 +287,23 @@ final class ArchiveCopyIT {
         }
         for (int at = 0; at < ends.size(); at++) {
             Path backup = newPath();
-            restore(ends.get(at).plusMillis(at % 2 == 0 ? -1 : 1), backup).exits(2);
+            Instant outside = at % 2 == 0
+                    ? earliestAccepted(ends.get(at)).minusMillis(1)
+                    : ends.get(at).plusMillis(1);
+            restore(outside, backup).exits(2);
             restore(ends.get(at), backup).exits(0);
             compare(backup, ends.get(at));
         }
         return ends;
+    }
+
+    /** An interval's first checkpoint takes a moment, and a time within it is restored with a warning. */
+    private Instant earliestAccepted(Instant printed) throws IOException {
+        return Archive.read(copy(), line -> {}).intervals().stream()
+                .filter(interval -> interval.from().equals(printed))
+                .findFirst()
+                .orElseThrow()
+                .earliest();
     }
 
     private CommandRun restore(Object time, Path backup) {

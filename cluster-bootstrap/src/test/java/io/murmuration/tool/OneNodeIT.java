@@ -248,6 +248,10 @@ public final class OneNodeIT {
                 line.path("words").forEach(word -> words.add(word.asText()));
                 if (step.path("step").asText().equals("start")) {
                     bank = start("n1", words.toArray(String[]::new));
+                    // The lists to review exit with 1 until each shard has a leader.
+                    await().atMost(LONG)
+                            .untilAsserted(() ->
+                                    nodes.run("n1", "timers --service bank").exits(0));
                 } else {
                     CommandRun.of(words.stream().skip(1).toArray()).exits(0);
                 }
