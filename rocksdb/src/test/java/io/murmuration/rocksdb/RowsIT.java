@@ -279,7 +279,7 @@ final class RowsIT {
         String accept = "-Dmurmuration.accept-missing-hashes.0=boo*";
         start(1, books().index(changed), accept);
         var books = start(2, books().index(changed), accept);
-        await().atMost(LONG).until(() -> join(books.status()).featureLevel() == 7);
+        await().atMost(LONG).until(() -> join(books.status()).featureLevel() == 8);
     }
 
     private static void discardFailing(Replica<?> books) {
