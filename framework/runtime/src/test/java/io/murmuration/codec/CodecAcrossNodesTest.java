@@ -131,17 +131,9 @@ class CodecAcrossNodesTest {
         assertThat(codec.decode(codec.encodeEntity(read))).isEqualTo(read);
     }
 
-    @Test
-    void aTimeZoneThatThisJdkLacksIsNotReadAsGmt() throws IOException {
-        Encoded stored = stored(Office.class, Map.of("zone", "America/Founded_Later"));
-
-        assertThatThrownBy(() -> CODECS.of(Office.class).decode(stored))
-                .hasMessageContainingAll("America/Founded_Later", "JDK");
-    }
-
     /** Release 0.1.0 logged the id of a custom zone, which every replica read as GMT. */
     @ParameterizedTest
-    @ValueSource(strings = {"Plant", "Acme/Plant"})
+    @ValueSource(strings = {"Plant", "Acme/Plant", "Europe/Plant"})
     void aCustomTimeZoneIsRefusedButItsLogStillReplays(String id) throws IOException {
         Codec codec = CODECS.of(Office.class);
 

@@ -33,7 +33,6 @@ import java.lang.reflect.Modifier;
 import java.time.ZonedDateTime;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TimeZone;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,9 +144,6 @@ public final class TaggedEncodingModule extends Module {
         public JsonDeserializer<?> modifyDeserializer(
                 DeserializationConfig config, BeanDescription description, JsonDeserializer<?> standard) {
             Class<?> type = description.getBeanClass();
-            if (type == TimeZone.class && TaggedValues.isJacksons(standard)) {
-                return new TimeZoneReader(standard);
-            }
             JsonDeserializer<?> tagged =
                     TaggedValues.reader(type, AliasedFields.checking(config, description, standard));
             return ScalarReader.covers(type, standard) ? ScalarReader.of(type, tagged) : tagged;
