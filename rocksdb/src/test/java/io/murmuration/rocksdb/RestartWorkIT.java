@@ -100,9 +100,7 @@ final class RestartWorkIT {
         write(1);
         Balances.join(replicas.get(1).admin().snapshot(LONG));
         write(1);
-        // The scan encodes the first 32 entities and every 61st again, and the check of an encoding decodes it.
-        int sampled = 32 + ENTITIES / 61;
-        List<Integer> eachOnce = List.of(ENTITIES + sampled, ENTITIES, rounds * ENTITIES);
+        List<Integer> eachOnce = List.of(ENTITIES, ENTITIES, rounds * ENTITIES);
 
         assertThat(restart(1)).isEqualTo(NOTHING);
         assertThat(restart(1)).isEqualTo(NOTHING);

@@ -16,6 +16,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.FeatureLevel;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -61,6 +62,12 @@ record CborEncoder(CborMapping form, RoundTrip roundTrip) implements ValueEncode
         } catch (Codec.CodecException alsoFails) {
             return Optional.empty();
         }
+    }
+
+    /** Whether the value encodes to exactly these bytes. It decodes nothing. */
+    boolean reproduces(Object value, Encoded stored) {
+        return Arrays.equals(
+                ValueEncoder.attempt(value, UNENCODABLE, () -> form.write(value, WriteMode.TAGGED)), stored.bytes());
     }
 
     private Checked encodeOnce(Object value, boolean tagged) {

@@ -732,7 +732,11 @@ public class GroupCodec implements Codec {
 
     @Override
     public boolean isAltered(Encoded stored, Object decoded) {
-        return ReleaseFacts.attempt(() -> RewrittenValues.lostFrom(stored, decoded, this)) != null;
+        String lost = ReleaseFacts.attempt(
+                () -> encoder(decoded, true) instanceof CborEncoder own && own.reproduces(decoded, stored)
+                        ? null
+                        : RewrittenValues.lostFrom(stored, decoded, this));
+        return lost != null;
     }
 
     @Override
