@@ -31,6 +31,8 @@ final class ExamplesSurvey {
     private ExamplesSurvey() {}
 
     public static void main(String[] files) throws Exception {
+        // In 0.5.0, "bank status" blocks a thread of this pool, and the nodes need another one to answer it.
+        System.setProperty("java.util.concurrent.ForkJoinPool.common.parallelism", "4");
         FixtureWriter.haltOnFailure();
         JsonSurvey survey = new JsonSurvey(files[0]);
         survey.add("benchmarks/run", benchmark());
