@@ -102,7 +102,7 @@ public final class ReleaseReport {
                         "%s The backup has %,d, such as this one. %s",
                         line.message(),
                         found.count(),
-                        Printable.of(found.first().replaceAll("\\s+", " "), EXAMPLE_CHARS_MAX)))));
+                        Printable.error(found.first().replaceAll("\\s+", " "), EXAMPLE_CHARS_MAX)))));
         all.sort(Comparator.comparing(Line::verdict));
         return all;
     }

@@ -35,6 +35,16 @@ public final class Printable {
         return safe.substring(0, charsMax - (Character.isLowSurrogate(safe.charAt(charsMax)) ? 1 : 0)) + "...";
     }
 
+    /** Like {@link #of(String, int)}, but cuts out the middle, because an error ends with its remedy. */
+    public static String error(String text, int charsMax) {
+        String safe = of(text);
+        if (safe.length() <= charsMax) {
+            return safe;
+        }
+        int end = safe.length() - charsMax / 2;
+        return of(safe, charsMax / 2) + safe.substring(end + (Character.isLowSurrogate(safe.charAt(end)) ? 1 : 0));
+    }
+
     /** Puts a key in quotation marks, as a string literal of Java or JSON. */
     public static String quoted(String key) {
         return '"' + of(key.replace("\\", "\\\\").replace("\"", "\\\"")) + '"';

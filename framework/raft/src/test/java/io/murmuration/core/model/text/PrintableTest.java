@@ -25,6 +25,13 @@ final class PrintableTest {
     }
 
     @Test
+    void keepsBothEndsOfAnError() {
+        assertThat(Printable.error("cause remedy", 12)).isEqualTo("cause remedy");
+        assertThat(Printable.error("cause " + "x".repeat(99) + "remedy", 12)).isEqualTo("cause ...remedy");
+        assertThat(Printable.error(EMOJI.repeat(9), 6)).isEqualTo(EMOJI + "..." + EMOJI);
+    }
+
+    @Test
     void copiesAnExceptionOnlyIfAMessageIsNotPrintable() {
         Exception plain = new IllegalStateException("plain", new IllegalArgumentException("cause"));
         Exception broken = new IllegalStateException("outer", new IllegalArgumentException("a\nb"));

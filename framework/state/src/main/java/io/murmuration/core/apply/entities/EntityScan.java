@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EntityScan implements AutoCloseable {
     private static final int SLICE_ROWS_MAX = 4_096;
-    private static final int ERROR_CHARS_MAX = 500;
+    private static final int ERROR_CHARS_MAX = 1_000;
 
     // Encoding costs several times as much as decoding, so only a sample of the values is encoded again.
     private static final int SAMPLE_FIRST = 32;
@@ -129,7 +129,7 @@ public final class EntityScan implements AutoCloseable {
             Throwable thrown = ApplicationErrors.caught(any);
             String text =
                     thrown instanceof Codec.CodecException ? String.valueOf(thrown.getMessage()) : thrown.toString();
-            return Printable.of(text.replaceAll("\\s+", " "), ERROR_CHARS_MAX);
+            return Printable.error(text.replaceAll("\\s+", " "), ERROR_CHARS_MAX);
         }
     }
 

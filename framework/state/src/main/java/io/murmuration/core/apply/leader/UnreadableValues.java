@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * result. Not replicated, and not thread-safe.
  */
 public final class UnreadableValues {
-    private static final int ERROR_CHARS_MAX = 500;
+    private static final int ERROR_CHARS_MAX = 1_000;
 
     private final long index;
     private final List<ManagedState.Timer> timers = new ArrayList<>(0);
@@ -227,7 +227,7 @@ public final class UnreadableValues {
 
     private boolean noted(Encoded value, @Nullable String error) {
         if (error != null && example.isEmpty()) {
-            example = Printable.of("a " + value.manifest() + ": " + error, 2 * ERROR_CHARS_MAX);
+            example = Printable.error("a " + value.manifest() + ": " + error, 2 * ERROR_CHARS_MAX);
         }
         return error != null;
     }
@@ -279,7 +279,7 @@ public final class UnreadableValues {
             return otherType;
         } catch (Throwable any) {
             Throwable thrown = ApplicationErrors.caught(any);
-            return Printable.of(FoldFailed.describe(thrown), ERROR_CHARS_MAX);
+            return Printable.error(FoldFailed.describe(thrown), ERROR_CHARS_MAX);
         }
     }
 
