@@ -32,8 +32,8 @@ final class ArchiveMutants {
                         .caughtBy("CUT_IN_TIME"),
                 Mutant.of("error omits the timeline", RULE, "an error recommends a time that is then refused")
                         .patch("data/archive/Intervals.java", "(isAmbiguous(time) ?", "(false ?")
-                        .withFaults(SimulatorTrial.ARCHIVE + "CLOCK_JUMP")
-                        .caughtBy("RESTORABLE"),
+                        .caughtByUnitTest(
+                                "io.murmuration.data.archive.IntervalsTest#anErrorNamesTheTimelineOfAnAmbiguousTime"),
                 Mutant.of("fork at the new index", RULE, "a second undo brings the first mistake back unannounced")
                         .patch(
                                 "core/model/storage/SuccessorRecords.java",

@@ -148,6 +148,10 @@ final class ManagedMutants {
                                         + " PreparedEntry.of( new Entry(entry.id(), entry.timeMillis(), a.original()),"
                                         + " this); evaluator.evaluate(plain); next = plain; } catch (FoldFailed again)"
                                         + " {} } Change known =")
+                        .patch(
+                                "core/apply/AppliedState.java",
+                                "samples.removeIf(sample -> !sample.add(next));",
+                                "var sampled = next; samples.removeIf(sample -> !sample.add(sampled));")
                         .withJobs("UPGRADE")
                         .caughtBy("REJECTION_STANDS", "HONEST_OUTCOME")
                         .from(12),

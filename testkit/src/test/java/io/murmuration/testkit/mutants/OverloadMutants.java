@@ -27,7 +27,7 @@ final class OverloadMutants {
                 Mutant.of("leader never waits for a member that folds", SOURCE, "the member never catches up")
                         .patch("core/log/BatchGate.java", "quorumLags && !dryRuns", "false")
                         .caughtByUnitTest(PEAKS + "aFollowerThatTheQuorumNeedsCatchesUpUnderOverload"),
-                Mutant.of("leader keeps other shards behind a batch job", SOURCE, "each of their attempts times out")
+                Mutant.of("leader keeps other shards behind a batch job", SOURCE, "they wait for its commands")
                         .patch("core/log/Proposals.java", "Kind.of(fresh)", "Kind.CALLER")
                         .caughtByUnitTest(PEAKS + "patientCallersOfAnotherNodeLetOtherShardsIn"),
                 Mutant.of("gateway keeps other shards behind a batch job", SOURCE, "none of their attempts is sent")

@@ -93,8 +93,8 @@ final class PendingWorkMutants {
                 Mutant.of("the size of replies decides what is applied", "sessions", "a reworded rejection diverges")
                         .patch("core/apply/AppliedState.java", "rules.forgetsSessionsBySize()", "true")
                         .withJobs("UPGRADE", "FEW_SESSIONS", "LOSS")
-                        .from(27)
-                        .caughtBy("SAME_STATE"));
+                        .from(109)
+                        .caughtBy("SAME_STATE", "MANAGED_STATE"));
     }
 
     static List<Mutant> failedFolds() {
@@ -114,8 +114,11 @@ final class PendingWorkMutants {
                         .caughtBy("MANAGED_STATE")
                         .from(13),
                 Mutant.of("failed work is unbounded", "effects", "a throwing fold fills the heap")
+                        .patch("core/apply/rows/TimerList.java", "bytes += bytes < 0 ? 0 : value.length;", "")
+                        .caughtByUnitTest(kept + "theSizeOfWorkCountsTowardsTheBound"),
+                Mutant.of("restored failed work is not counted", "effects", "each restart lets more of it accumulate")
                         .patch("core/apply/rows/TimerList.java", "bytes = sum[0];", "bytes = 0;")
-                        .caughtByUnitTest(kept + "pastTheBoundTimersStayAndResultsAreDeliveredAgain"),
+                        .caughtByUnitTest(kept + "theSizeOfWorkFromASnapshotCountsTowardsTheBound"),
                 Mutant.of("failed work is dropped without room", "timers", "a bad release loses timers")
                         .patch(
                                 "core/apply/leader/Admission.java",

@@ -1,13 +1,22 @@
 package io.murmuration.testkit.mutants;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs one unit test of the framework against patched code, for bugs that the simulator does not find reliably. */
 final class UnitTrial implements Trial {
@@ -24,12 +33,20 @@ final class UnitTrial implements Trial {
         // Pekko loads serializers through the context loader, and they must be the mutant's classes.
         ClassLoader outer = Thread.currentThread().getContextClassLoader();
         Thread.currentThread().setContextClassLoader(type.getClassLoader());
+        List<Path> directories = new ArrayList<>();
         try {
             Constructor<?> constructor = type.getDeclaredConstructor();
             constructor.setAccessible(true);
             Method test = type.getDeclaredMethod(method);
             test.setAccessible(true);
             Object instance = constructor.newInstance();
+            for (Field field : type.getDeclaredFields()) {
+                if (field.isAnnotationPresent(TempDir.class) && !Modifier.isStatic(field.getModifiers())) {
+                    directories.add(Files.createTempDirectory("mutant"));
+                    field.setAccessible(true);
+                    field.set(instance, directories.getLast());
+                }
+            }
             for (Method each : type.getDeclaredMethods()) {
                 if (each.isAnnotationPresent(BeforeEach.class)) {
                     each.setAccessible(true);
@@ -50,8 +67,21 @@ final class UnitTrial implements Trial {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(
                     "There is no unit test " + type.getSimpleName() + "#" + method + " without parameters.", e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         } finally {
             Thread.currentThread().setContextClassLoader(outer);
+            directories.forEach(UnitTrial::delete);
+        }
+    }
+
+    private static void delete(Path directory) {
+        try (Stream<Path> paths = Files.walk(directory)) {
+            for (Path path : paths.toList().reversed()) {
+                Files.delete(path);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -76,6 +76,45 @@ final class KeptWorkTest {
     }
 
     @Test
+    void theSizeOfWorkCountsTowardsTheBound() {
+        LeaderScript leader = withOneLargeTimerSetAside();
+
+        assertIsPastTheBound(leader);
+    }
+
+    @Test
+    void theSizeOfWorkFromASnapshotCountsTowardsTheBound() {
+        LeaderScript leader = withOneLargeTimerSetAside();
+        LeaderScript other = withOneLargeTimerSetAside();
+        leader.replica.tell(new MachineMessage.Leads(0));
+        other.replica.tell(new MachineMessage.Leads(0));
+        other.append(other.proposed(new SystemCommand(SystemCommand.Kind.RETRY_TIMER, "absent").encoded()));
+        leader.log.entries.add(other.log.entries.getLast());
+        leader.replica.install(other.replica.snapshot());
+        leader.elect();
+
+        assertIsPastTheBound(leader);
+    }
+
+    /** Another timer fails after 10 s. */
+    private static LeaderScript withOneLargeTimerSetAside() {
+        LeaderScript leader = leader(Trait.ENTITIES);
+        leader.run("b", "timer large 0 > " + "add 1, ".repeat(500) + "throw");
+        leader.run("b", "timer small 10000 > throw");
+        return leader;
+    }
+
+    private static void assertIsPastTheBound(LeaderScript leader) {
+        leader.fillHeap(0);
+        leader.pass(10_000);
+
+        assertThat(leader.replica.pending().timers())
+                .extracting(
+                        timer -> ((ManagedState.SetAside) timer.hold()).why().contains("threw"))
+                .containsExactly(true, false);
+    }
+
+    @Test
     void aReleaseThatLacksAClassDropsNoWork() {
         LeaderScript leader = leader(Trait.ENTITIES);
         leader.fillHeap(0);

@@ -372,11 +372,14 @@ final class OverloadTest {
         callers.arrive(waiting, 0);
         callers.offer(waiting / 15.0, SECOND);
 
-        for (int round = 0; round < 3; round++) {
+        // A short timeout overtakes the job anyway, so the first attempts have the job's.
+        for (int round = 0; round < 6; round++) {
+            Duration timeout = Duration.ofSeconds(round < 3 ? 60 : 10);
             CompletionStage<?> attempt = cluster.client(cluster.leader())
-                    .ask(new FromEntry<>(new UUID(1, 1), 1, new CostlyMachine.Sent(0)), Duration.ofSeconds(10));
-            callers.offer(waiting / 15.0, 2 * SECOND);
+                    .ask(new FromEntry<>(new UUID(1, 1), 1, new CostlyMachine.Sent(0)), timeout);
+            callers.offer(waiting / 15.0, 600 * MILLI);
             assertThat(attempt).isCompleted();
+            callers.offer(waiting / 15.0, 1_400 * MILLI);
         }
         callers.finish();
         assertThat(endings(callers.attempts)).containsOnlyKeys(Ending.ANSWERED);

@@ -164,7 +164,7 @@ final class TurnsTest {
         callers.queryShare = 1;
         callers.arrive(150, 0);
         for (int call = 0; call < 20; call++) {
-            var query = cluster.client(cluster.leader()).query(new CostlyMachine.Show("k0"), MINUTE);
+            var query = cluster.client(cluster.leader()).query(new CostlyMachine.Show("k0"), TIMEOUT);
             cluster.later(100 * MILLI, () -> query.toCompletableFuture().cancel(false));
             callers.offer(40, SECOND / 4);
         }
