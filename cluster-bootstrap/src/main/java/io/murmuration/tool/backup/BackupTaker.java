@@ -167,6 +167,11 @@ public abstract class BackupTaker extends RemoteCommand {
             throw notWritten(failure);
         } finally {
             ended.complete(true);
+            try {
+                Runtime.getRuntime().removeShutdownHook(onExit);
+            } catch (IllegalStateException _) {
+                // The JVM is exiting, and the hook has run.
+            }
         }
         taken(manifest, backup.warnings());
     }
