@@ -84,7 +84,9 @@ final class Trial {
             }
         }
         if (!last().allowsRollout(!target.has(Form.Feature.OTHER_INITIAL))) {
-            assertThat(last().advisesUndo() && !change.is(Trait.FEASIBLE))
+            // The key depends on the whole value, so a migration that drops a part of it leads to another entity.
+            boolean movesKeys = edit.place() == Place.KEY && target.dropsExtra;
+            assertThat(last().advisesUndo() && (movesKeys || !change.is(Trait.FEASIBLE)))
                     .as("the advice can be followed")
                     .isTrue();
             target = change.before();

@@ -4,6 +4,7 @@ import static io.murmuration.codec.RewrittenValues.simple;
 
 import io.murmuration.core.model.Codec;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -36,9 +37,23 @@ record StoredNames(Map<String, String> written, ReleaseReport report) {
                                 .replaceAll(word ->
                                         Matcher.quoteReplacement(simpleNames.getOrDefault(word.group(), word.group())));
             });
-            renamed.put(type, Stream.concat(Stream.of(words[0]), parts.sorted()).collect(Collectors.joining(" ")));
+            List<String> sorted = parts.sorted().toList();
+            reportMerged(type, sorted);
+            renamed.put(
+                    type, Stream.concat(Stream.of(words[0]), sorted.stream()).collect(Collectors.joining(" ")));
         });
         return renamed;
+    }
+
+    /** The backup has no commands, so it does not show whether callers still send both names in one set or map. */
+    private void reportMerged(String type, List<String> parts) {
+        parts.stream()
+                .filter(part -> parts.indexOf(part) != parts.lastIndexOf(part))
+                .distinct()
+                .forEach(part -> report.add(
+                        Verdict.STEP,
+                        "In " + type + ", an alias merges another name into " + part + ". A value that has both may"
+                                + " be refused, also in a command, so first stop using it."));
     }
 
     private String nameOf(String former, String unchanged) {
