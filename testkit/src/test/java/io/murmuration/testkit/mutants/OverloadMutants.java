@@ -105,6 +105,10 @@ final class OverloadMutants {
                                 "expectedWait(node, now) < expectedWait(best, now)",
                                 "false")
                         .caughtByUnitTest(TURNS + "aSlowFollowerGetsFewQueries"),
+                Mutant.of("scan's requests avoid a slow member", SOURCE, "a remote consumer never reads the state")
+                        .patch("core/client/QueryTracker.java", "seeksOneMember.test(asked.query)", "false")
+                        .caughtByUnitTest("io.murmuration.core.client.QueryTrackerTest#"
+                                + "aQueryThatSeeksOneMemberReachesItAlthoughItIsSlowAndAnotherLeads"),
                 Mutant.of("reads stay in order while callers leave", SOURCE, "each runs as its caller gives up")
                         .patch("actor/gateway/ReadQueue.java", "now - lane.newestFirstUntil < 0", "false")
                         .caughtByUnitTest(TURNS + "queriesAreAnsweredWhileTheirCallersKeepLeaving"),

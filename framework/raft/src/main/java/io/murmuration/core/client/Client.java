@@ -39,6 +39,7 @@ public final class Client {
     private @Nullable QueryTracker queries;
 
     private Predicate<String> isOfOneRelease = reason -> false;
+    private Predicate<Encoded> seeksOneMember = query -> false;
 
     private List<String> nodes;
 
@@ -125,10 +126,16 @@ public final class Client {
         isOfOneRelease = reason;
     }
 
+    /** Names the queries that go to all members in turn, however slow they are and whoever leads. Call it first. */
+    public void askInTurn(Predicate<Encoded> query) {
+        seeksOneMember = query;
+    }
+
     private QueryTracker queries() {
         QueryTracker known = queries;
         if (known == null) {
-            known = new QueryTracker(settings, new UUID(random.nextLong(), random.nextLong()), isOfOneRelease);
+            known = new QueryTracker(
+                    settings, new UUID(random.nextLong(), random.nextLong()), isOfOneRelease, seeksOneMember);
             queries = known;
             aimQueries();
         }

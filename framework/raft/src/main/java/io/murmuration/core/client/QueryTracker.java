@@ -55,10 +55,14 @@ final class QueryTracker {
     /** Whether a member with another release may answer a query that has failed for a reason. */
     private final Predicate<String> isOfOneRelease;
 
+    /** Whether only one member may have what a query asks for. The others answer quickly, but in vain. */
+    private final Predicate<Encoded> seeksOneMember;
+
     private List<String> nodes;
     private @Nullable String preferred;
     private @Nullable String lastAnswered;
     private int turn;
+    private int seekingTurn;
     private long retries;
     /** Until when each node is skipped. Bounded by the list of nodes. */
     private final Map<String, Long> avoided = new HashMap<>();
@@ -88,7 +92,12 @@ final class QueryTracker {
     private final Set<Asked> unsentPolls = new LinkedHashSet<>();
     private final PollRate pollRate = new PollRate();
 
-    QueryTracker(ClientSettings settings, UUID gatewayId, Predicate<String> isOfOneRelease) {
+    QueryTracker(
+            ClientSettings settings,
+            UUID gatewayId,
+            Predicate<String> isOfOneRelease,
+            Predicate<Encoded> seeksOneMember) {
+        this.seeksOneMember = seeksOneMember;
         this.isOfOneRelease = isOfOneRelease;
         this.settings = settings;
         this.gatewayId = gatewayId;
@@ -253,6 +262,13 @@ final class QueryTracker {
     private String next(Asked asked, long now) {
         if (asked.next != null) {
             return asked.next;
+        }
+        for (int left = seeksOneMember.test(asked.query) ? nodes.size() : 0; left > 0; left--) {
+            seekingTurn = (seekingTurn + 1) % nodes.size();
+            String node = nodes.get(seekingTurn);
+            if (!node.equals(asked.node) && maySend(node, now)) {
+                return node;
+            }
         }
         String alive = lastAnswered;
         // A dead node is noticed only after the hold time, so a long poll is never used to probe one.

@@ -22,7 +22,8 @@ final class LongPollTest {
     private final QueryTracker tracker = new QueryTracker(
             new ClientSettings("g", "client", List.of("a", "b", "c"), Duration.ofNanos(T), 1 << 20),
             ID,
-            reason -> false);
+            reason -> false,
+            query -> false);
     private long number;
 
     private List<Effect> ask(Encoded query) {

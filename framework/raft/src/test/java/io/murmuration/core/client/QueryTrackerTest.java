@@ -97,6 +97,25 @@ class QueryTrackerTest {
     }
 
     @Test
+    void aQueryThatSeeksOneMemberReachesItAlthoughItIsSlowAndAnotherLeads() {
+        client.askInTurn(QUERY::equals);
+        joined();
+        List<String> asked = new ArrayList<>();
+        for (int query = 0; query < 12; query++) {
+            if (query == 6) {
+                effects.addAll(client.leaderIs(4, "n1", now));
+            }
+            ask(LONG);
+            Effect.SendQuery sent = one();
+            asked.add(sent.node());
+            pass(sent.node().equals("n2") ? T.dividedBy(4) : Duration.ZERO);
+            answer(sent, "done");
+        }
+
+        assertThat(asked).filteredOn("n2"::equals).hasSize(4);
+    }
+
+    @Test
     void stopsWaitingForANodeThatHasLeftTheGroup() {
         joined().ask(LONG);
         assertThat(one().node()).isIn(THREE);

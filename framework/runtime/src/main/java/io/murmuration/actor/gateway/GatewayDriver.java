@@ -28,6 +28,7 @@ import io.murmuration.actor.wait.WaitDriver;
 import io.murmuration.actor.watch.Subscriptions;
 import io.murmuration.core.apply.IndexedReply;
 import io.murmuration.core.apply.KeyLookup;
+import io.murmuration.core.apply.feed.FeedQuery;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.ClientSettings;
 import io.murmuration.core.client.ClientView;
@@ -210,6 +211,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         this.answers = new AnswerWindow(context.memory().pool(MemoryUse.ANSWERS));
         this.client = new Client(context.client(), context.random());
         client.askOthersAfter(reason -> RefusalCause.of(reason).isOfOneRelease());
+        client.askInTurn(query -> query.manifest().startsWith(FeedQuery.ReadState.class.getName()));
         client.recovering(evaluator != null);
         this.crowd = context.client().crowd();
         this.usage = evaluator == null
