@@ -41,6 +41,10 @@ final class ArchiveMutants {
                                 "new Fork(group, new EntryId(last.index() + 1_000, last.term() + 1_000))")
                         .withFaults(SimulatorTrial.ARCHIVE + "RESTORE_BACKUP")
                         .caughtBy("RESTORABLE"),
+                Mutant.of("undone rollback still counts", RULE, "commands that the service has count as discarded")
+                        .patch("data/archive/Discarded.java", "later.reversed()", "later")
+                        .caughtByUnitTest(
+                                "io.murmuration.data.archive.DiscardedTest#aRollbackThatAnOperatorHasUndoneDiscardsNothing"),
                 Mutant.of("rollback taken for a gap", RULE, "commands that a rollback has discarded count as kept")
                         .patch(
                                 "data/archive/Discarded.java",

@@ -85,20 +85,24 @@ public final class Discarded {
         EntryId fork = present.forks().get(own.groupId());
         Bounds bounds =
                 fork != null ? keptUntil(log, fork) : newest().logs().contains(own) ? Bounds.ALL_KEPT : Bounds.UNKNOWN;
-        for (Timeline timeline : later) {
+        for (Timeline timeline : later.reversed()) {
             int same = timeline.logs().indexOf(own);
             // A fork in an earlier term is from before this timeline, and has undone any rollback.
             if (same >= 0
                     && (fork == null
                             || fork.term() >= archive.startOf(timeline, same).term())) {
-                bounds = bounds.and(afterRollback(log, timeline, same));
+                Bounds exact = afterCommonEpoch(log, timeline, same);
+                if (exact != null) {
+                    return bounds.and(exact); // An operator may have undone the rollback of an earlier timeline.
+                }
+                bounds = bounds.and(withoutCommonEpoch(log, timeline, same));
             }
         }
         return bounds;
     }
 
-    /** The later timeline has the same group, whose log leaves this one at the end of their last common epoch. */
-    private Bounds afterRollback(int log, Timeline timeline, int same) throws IOException {
+    /** The later log of the same group leaves this one at the end of their last common epoch. Null without one. */
+    private @Nullable Bounds afterCommonEpoch(int log, Timeline timeline, int same) throws IOException {
         NavigableMap<Long, Mark> own = archive.epochsOf(interval.timeline(), log);
         EntryId end = null;
         for (Epoch epoch : EpochFile.read(archive.directoryOf(timeline), same)) {
@@ -107,6 +111,13 @@ public final class Discarded {
             }
             end = epoch.previous();
         }
+        return null;
+    }
+
+    private Bounds withoutCommonEpoch(int log, Timeline timeline, int same) throws IOException {
+        NavigableMap<Long, Mark> own = archive.epochsOf(interval.timeline(), log);
+        List<Epoch> epochs = EpochFile.read(archive.directoryOf(timeline), same);
+        EntryId end = epochs.isEmpty() ? null : epochs.getLast().previous();
         Mark start = archive.startOf(timeline, same);
         Mark last = own.lastEntry().getValue();
         boolean rolledBack = !has(own, start) && (start.index() <= last.index() || start.term() <= last.term());

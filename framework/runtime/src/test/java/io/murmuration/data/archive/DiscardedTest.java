@@ -123,6 +123,19 @@ final class DiscardedTest {
     }
 
     @Test
+    void aRollbackThatAnOperatorHasUndoneDiscardsNothing() throws IOException {
+        Epoch shared = new Epoch(1, 5, EntryId.NONE);
+        EpochFile.write(sameGroup(2), List.of(List.of(new Epoch(2, 6, new EntryId(1, 1)), shared)));
+        WrittenTimeline kept = new WrittenTimeline(directory, 3, 1).startAt(100);
+        kept.term = 3;
+        kept.nonce = 7;
+        EpochFile.write(
+                kept.checkpoint(30_000).timeline(), List.of(List.of(new Epoch(3, 7, new EntryId(50, 1)), shared)));
+
+        assertThat(fates()).containsOnly(KEPT);
+    }
+
+    @Test
     void withoutIntactEpochsARollbackIsBoundedByTheNextTimelinesStart() throws IOException {
         Path later = sameGroup(2);
         Files.write(later.resolve(EpochFile.NAME), new byte[] {1, 1, 0, 0, 0, 0});
