@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.random;
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.feed.FeedRows;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.testkit.sim.check.ManagedChecker;
 import io.murmuration.testkit.sim.engine.SimEngine;
@@ -104,6 +105,8 @@ final class IdleGroupChecker {
         long entries = 0;
         long term = checker.term(any());
         int newLeaders = 0;
+        long retainedAnewIn = -1;
+        List<ManagedState.Retention> retentions = retentions();
         for (long end = engine.now() + nanos; engine.now() < end; ) {
             boolean timers = checker.nextDue(any()) != Long.MAX_VALUE;
             SimNode leader = leader();
@@ -124,6 +127,12 @@ final class IdleGroupChecker {
                 }
                 idleSince = engine.now();
             }
+            // A leader shortens the retention once, and only after it has given a silent voter time to object.
+            if (!retentions().equals(retentions) && retainedAnewIn < term) {
+                retainedAnewIn = term;
+                idleSince = engine.now();
+            }
+            retentions = retentions();
             // Surplus ticks may still be on their way.
             if (engine.now() - idleSince < 2 * timeout + 4 * engine.disks().syncDelay()) {
                 entries = checker.leaderEntries(any());
@@ -160,6 +169,13 @@ final class IdleGroupChecker {
                         == Objects.requireNonNull(node.log()).fence())
                 .findFirst()
                 .orElse(null);
+    }
+
+    private List<ManagedState.Retention> retentions() {
+        return members.stream()
+                .filter(node -> node.machine() != null)
+                .map(node -> machine(node).appliedState().managed().keys.retention())
+                .toList();
     }
 
     private SimNode any() {
