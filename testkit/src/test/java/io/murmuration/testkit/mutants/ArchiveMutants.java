@@ -29,7 +29,8 @@ final class ArchiveMutants {
                         .patch(CUT, "last, ends, ends,", "last, ends, indicesAt(interval, last),")
                         .patch("data/archive/Tail.java", "entry.index() <= end.get(log) ? 1 : 0", "1")
                         .withFaults(SimulatorTrial.ARCHIVE + "CRASH")
-                        .caughtBy("CUT_IN_TIME"),
+                        .caughtBy("CUT_IN_TIME")
+                        .from(15),
                 Mutant.of("error omits the timeline", RULE, "an error recommends a time that is then refused")
                         .patch("data/archive/Intervals.java", "(isAmbiguous(time) ?", "(false ?")
                         .caughtByUnitTest(
@@ -51,7 +52,8 @@ final class ArchiveMutants {
                                 "end == null ? Bounds.ALL_KEPT :",
                                 "true ? Bounds.ALL_KEPT :")
                         .withFaults(SimulatorTrial.ARCHIVE + "RESTORE_FROM_COPY")
-                        .caughtBy("RESTORABLE"),
+                        .caughtBy("RESTORABLE")
+                        .from(16),
                 Mutant.of("missed gap", RULE, "the archive lists times whose entries it lacks")
                         .patch(COPIER, "dropped++;", "last = new Mark(batch.base(), last.term(), last.nonce());")
                         .withFaults(SimulatorTrial.ARCHIVE + "CRASH,POWER_FAILURE")
@@ -61,7 +63,7 @@ final class ArchiveMutants {
                         .patch("data/archive/FileAudit.java", "file.verifyEntries(segment);", "")
                         .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
                         .caughtBy("RESTORABLE")
-                        .from(4),
+                        .from(5),
                 Mutant.of("archiver never reads its base", RULE, "it reports times that do not restore")
                         .patch(
                                 "data/archive/FileAudit.java",
@@ -69,7 +71,7 @@ final class ArchiveMutants {
                                 "Files.size(base.file(group));")
                         .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
                         .caughtBy("RESTORABLE")
-                        .from(4),
+                        .from(26),
                 Mutant.of("stored pins end with the first renewal", RULE, "a restart causes a gap in another archive")
                         .patch(
                                 "core/log/ArchivePins.java",

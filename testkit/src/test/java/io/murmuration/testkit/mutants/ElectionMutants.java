@@ -62,7 +62,7 @@ final class ElectionMutants {
                                 "ballot.votedFor() == null || ballot.votedFor().equals(candidate);",
                                 "true;")
                         .caughtBy("ONE_VOTE", "BALLOT_FIRST", "ELECTION_SAFETY")
-                        .from(15),
+                        .from(16),
                 Mutant.of(
                                 "vote lost in replay",
                                 "journal replay",

@@ -56,14 +56,15 @@ final class ImageMutants {
                                 "thesis 6.3",
                                 "a Gateway instance gets two sessions after a restore")
                         .patch(SESSIONS, "byGatewayId.put(each.life(), each.session());", "")
-                        .from(74)
+                        .from(75)
                         .caughtBy(DIVERGED, "LIVENESS", "SAME_STATE"),
                 Mutant.of("log time not restored", "log time", "log time resets after a restore")
                         .patch(APPLIED_STATE, "time = image.time();", "time = LogTime.START;")
                         .caughtBy("CORE: runs backwards", "CORE: time leaps", "LOG_TIME", DIVERGED, "LIVENESS"),
                 Mutant.of("configuration not restored", "membership", "a restored Machine does not know the voters")
                         .patch("core/apply/AppliedState.java", "configure(image.members());", "")
-                        .caughtBy("SAME_STATE"),
+                        .caughtBy("SAME_STATE")
+                        .from(11),
                 Mutant.of("hash chain not restored", "divergence", "a restored Machine's hash differs from all others")
                         .patch(
                                 APPLIED_STATE,

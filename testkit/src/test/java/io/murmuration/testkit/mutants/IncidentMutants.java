@@ -39,7 +39,7 @@ final class IncidentMutants {
                         .patch(FORKS, "return state.tail().id(state.commit());", "return state.tail().last();")
                         .withFaults("LATEST_LEVEL", "CUT", "CRASH")
                         .caughtBy("CORE: knows to be committed")
-                        .from(7),
+                        .from(10),
                 Mutant.of("read served before replay", "forks", "a local read after a restart sees an old state")
                         .patch("core/apply/Machine.java", "reads.read(Math.max(index, readsFrom),", "reads.read(index,")
                         .caughtByUnitTest(

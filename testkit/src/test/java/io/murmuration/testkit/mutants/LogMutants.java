@@ -259,7 +259,7 @@ final class LogMutants {
                                 PROPOSALS,
                                 "refuse(state, run.copy(), run.from(), run.until(), leader, false);",
                                 "refuse(state, run.copy(), run.from(), run.until(), leader, true);")
-                        .from(112)
+                        .from(133)
                         .caughtBy("HONEST_OUTCOME"),
                 Mutant.of(
                                 "truncated command reported as not applied",

@@ -23,7 +23,7 @@ final class ManagedMutants {
                                 "timer == null")
                         .withJobs("CRASH")
                         .caughtBy("TIMER_ONCE")
-                        .from(6),
+                        .from(13),
                 Mutant.of("any clock is plausible", "timers", "a wrong clock fires a year's timers")
                         .patch(TABLES, "hold.releasesLateTimers() ? 0", "clockMillis > 0 ? 0")
                         .withJobs("CLOCK_JUMP")
@@ -53,7 +53,7 @@ final class ManagedMutants {
                         .patch(TICKS, "LogTime.STEP_MILLIS_MAX / 2", "LogTime.STEP_MILLIS_MAX * 6")
                         .withJobs("CRASH")
                         .caughtBy("TIMER_FIRES")
-                        .from(33),
+                        .from(100),
                 Mutant.of("a successor drops managed state", "timers", "a recovery loses timers, effects and keys")
                         .patch(
                                 "core/apply/Succession.java",
@@ -159,7 +159,7 @@ final class ManagedMutants {
                         .patch("core/log/Leader.java", "dryRun.discard(); activation.", "activation.")
                         .withJobs("CHANGE_MEMBERS", "SLOW_MAILBOX")
                         .caughtBy("REJECTION_STANDS", "CORE")
-                        .from(5),
+                        .from(6),
                 Mutant.of("no entry while a dry run hangs", "dry runs", "a leader whose Machine hangs never resigns")
                         .patch("core/log/Leader.java", "DRY_RUN_TIMEOUTS = 3;", "DRY_RUN_TIMEOUTS = 3_000;")
                         .withJobs("HUNG_FOLD")

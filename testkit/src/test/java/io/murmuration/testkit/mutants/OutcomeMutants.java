@@ -20,11 +20,13 @@ final class OutcomeMutants {
                 Mutant.of("list has only logged outcomes", RULE, "a delivered effect is not listed")
                         .patch(LIST, "boolean attempted = !held ||", "boolean attempted = held &&")
                         .withFaults(SimulatorTrial.ARCHIVE + "DELAY")
-                        .caughtBy("LISTED_OUTCOMES"),
+                        .caughtBy("LISTED_OUTCOMES")
+                        .from(5),
                 Mutant.of("list omits attempts before a hold", RULE, "an effect that has failed late is not listed")
                         .patch(LIST, "effect.index() <= unheldIndex", "effect.index() > unheldIndex")
                         .withFaults(SimulatorTrial.ARCHIVE + "HOLD,UNRELIABLE_RECEIVER")
-                        .caughtBy("LISTED_OUTCOMES"),
+                        .caughtBy("LISTED_OUTCOMES")
+                        .from(8),
                 Mutant.of("list drops results", RULE, "an entity waits for a result for ever")
                         .patch(LIST, "source, outcome, timeMillis, result)", "source, outcome, timeMillis, null)")
                         .withFaults(SimulatorTrial.ARCHIVE + "DELAY")

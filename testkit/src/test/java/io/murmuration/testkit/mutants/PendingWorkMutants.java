@@ -36,7 +36,7 @@ final class PendingWorkMutants {
                                 "timers.countIn(queue) > 0) { mayResume",
                                 "timers.countIn(queue) < 0) { mayResume")
                         .withJobs("UNRELIABLE_RECEIVER")
-                        .from(40)
+                        .from(43)
                         .caughtBy("TIMER_FIRES"),
                 Mutant.of("callers take all room from parked timers", "timers", "timers starve under load")
                         .patch(
@@ -67,7 +67,7 @@ final class PendingWorkMutants {
                                 "timer != null && hold != null",
                                 "timer != null && hold instanceof ManagedState.Parked")
                         .withJobs("UPGRADE")
-                        .from(88)
+                        .from(106)
                         .caughtBy("MANAGED_STATE", "TIMER_ONCE"),
                 Mutant.of("an unreadable timer is not set aside", "timers", "the group stops when it is due")
                         .patch(

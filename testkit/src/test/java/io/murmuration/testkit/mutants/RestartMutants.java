@@ -25,7 +25,8 @@ final class RestartMutants {
                 Mutant.of("scan note outlasts a foreign replay", SOURCE, UNREPORTED)
                         .patch(CLEAN, " && lastForeign() <= noted", "")
                         .withFaults(SimulatorTrial.TABLES + "CRASH", "UPGRADE")
-                        .caughtBy("SCANNED"),
+                        .caughtBy("SCANNED")
+                        .from(16),
                 Mutant.of("scan note covers foreign results", SOURCE, UNREPORTED)
                         .patch(CLEAN, "lastForeign() <= scannedFrom", "true")
                         .caughtByUnitTest(TEST + "onlyASnapshotWithoutResultsOfAnotherReleaseIsNoted"),

@@ -55,7 +55,7 @@ final class RetryMutants {
                                 "String own = state.self().node(); replaced.put(message.batch(),"
                                         + " replaced.values().stream().flatMap(List::stream).toList());")
                         .caughtBy("HONEST_OUTCOME", "EXACTLY_ONCE")
-                        .from(22),
+                        .from(40),
                 Mutant.of(
                                 "retry merged across terms",
                                 "thesis 6.3",

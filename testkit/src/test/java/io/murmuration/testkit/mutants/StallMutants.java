@@ -201,6 +201,7 @@ final class StallMutants {
         return List.of(Mutant.of("lease never expires", "thesis 6.4.1", "an isolated leader serves reads")
                 .patch("core/election/Lease.java", "return held && now - until < 0;", "return held;")
                 .withFaults("LEASE_READS", "CUT", "PAUSE")
-                .caughtBy("REAL_TIME"));
+                .caughtBy("REAL_TIME")
+                .from(6));
     }
 }

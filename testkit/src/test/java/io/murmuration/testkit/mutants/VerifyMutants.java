@@ -26,12 +26,12 @@ final class VerifyMutants {
                                 "(report.attempt() != attempt && report.stage() != Stage.HASHED)")
                         .withFaults("VERIFY", "DELAY", "DOUBLE")
                         .caughtBy("SAME_HASH")
-                        .from(5),
+                        .from(8),
                 Mutant.of("passed index never replaced", "verify", "a comparison under load does not complete")
                         .patch(COLLECTOR, "aim(Math.min(2 * (report.applied() - base), 8 * margin + 64));", "")
                         .withFaults("VERIFY")
                         .caughtBy("LIVENESS")
-                        .from(17),
+                        .from(18),
                 Mutant.of("mutable state never paused for", "verify", "a mutable state is never compared")
                         .patch(COLLECTOR, "node.pauses = true;", "")
                         .withFaults("VERIFY", "MUTABLE_STATE")
