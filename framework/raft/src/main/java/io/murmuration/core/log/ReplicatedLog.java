@@ -650,6 +650,11 @@ public final class ReplicatedLog {
         return state.tail().evictedTo();
     }
 
+    /** {@return the size of an entry after {@link #base}, which for a small evicted one is an estimate} */
+    public long size(long index) {
+        return state.tail().estimatedSize(index);
+    }
+
     /** {@return the id of the entry at an index from {@link #base} to {@link #last}} */
     public EntryId id(long index) {
         return state.tail().id(index);

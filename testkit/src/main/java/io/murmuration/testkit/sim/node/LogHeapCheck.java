@@ -9,6 +9,8 @@ final class LogHeapCheck {
     /** A log may keep this much however small its share is. */
     private static final long SHARE_MIN = 2 << 10;
 
+    private static final int READERS_MAX = 5;
+
     private LogHeapCheck() {}
 
     static void check(SimNode node, ReplicatedLog log) {
@@ -20,11 +22,17 @@ final class LogHeapCheck {
         long settled = Math.max(log.evictedTo(), Math.min(log.commit(), log.durable()));
         require(node, "committed, durable entries", size(log, log.evictedTo(), settled), share);
         // One entry may exceed a tiny share, so reads count against the configured limit. Spare arrays double the rest.
-        require(
-                node,
-                "its log",
-                log.bytes(),
-                configured + 2 * size(log, settled, log.last().index()));
+        long allowed = configured + 2 * size(log, settled, log.last().index());
+        require(node, "its log", log.bytes(), log.bytes() <= allowed ? allowed : allowed + oversized(log, configured));
+    }
+
+    /** A read returns at least one entry, so the Machine and each follower may hold one that exceeds any read. */
+    private static long oversized(ReplicatedLog log, long configured) {
+        long largest = LongStream.rangeClosed(log.base().index() + 1, log.evictedTo())
+                .map(log::size)
+                .max()
+                .orElse(0);
+        return largest > configured / 4 ? READERS_MAX * largest : 0;
     }
 
     private static long size(ReplicatedLog log, long after, long last) {
