@@ -23,6 +23,10 @@ final class SuccessorMutants {
                                 "new FoundingRpc.Empty(self.incarnation())")
                         .withFaults(RESTORES)
                         .caughtBy("SUCCESSION", "INCIDENT_FOUND"),
+                Mutant.of("removed node keeps waiting with its backup", "restore", "it never reads the placement map")
+                        .patch(FOUNDING, "isPlaced() || restored.point().isStartOf(known.group())", "isPlaced()")
+                        .caughtByUnitTest(TESTS
+                                + "RestoredMembersTest#sendsRequestsToTheGroupThatHasStartedFromItsBackupAndRemovedIt"),
                 Mutant.of("origin not compared", "restore", "a group starts with a member that holds another backup")
                         .patch(RESTORED, "if (origin == point.origin()) {", "if (origin != 0) {")
                         .withFaults(RESTORES)

@@ -316,7 +316,7 @@ public final class Bootstrap {
         if (rpc instanceof GroupExists known) {
             if (restored != null && !known.members().contains(self)) {
                 restored.heardGroup(from, known.group());
-                if (isPlaced()) {
+                if (isPlaced() || restored.point().isStartOf(known.group())) {
                     // Requests go where those of a node without a replica would go.
                     foundElsewhere(known.group());
                 }

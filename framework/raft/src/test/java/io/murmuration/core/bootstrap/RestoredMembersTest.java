@@ -70,6 +70,16 @@ class RestoredMembersTest {
     }
 
     @Test
+    void sendsRequestsToTheGroupThatHasStartedFromItsBackupAndRemovedIt() {
+        UUID started = POINT.groupId(new UUID(0, 9));
+        Members founded = Members.voting(List.of(N1, N2, N3));
+
+        n1.on("n2", new FoundingRpc.GroupExists(started, Members.voting(List.of(N2, N3)), founded));
+
+        assertThat(n1.elsewhere()).contains(started);
+    }
+
+    @Test
     void doesNotListAMemberThatHasFallenSilent() {
         rounds(1, N2);
         rounds(2);
