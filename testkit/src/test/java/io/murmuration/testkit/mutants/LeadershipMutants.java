@@ -55,6 +55,9 @@ final class LeadershipMutants {
                                 "if (order.term() < 0) {")
                         .caughtByUnitTest(
                                 "io.murmuration.core.election.CandidacyTest#campaignNowOfAnotherTermStartsNoElection"),
+                Mutant.of("stalled leader names an old round", "thesis 3.10", "a congested leader is never replaced")
+                        .patch("core/election/TransferCoordinator.java", "urgent = commitsNothing;", "")
+                        .caughtByUnitTest(SUCCESSIONS + "stalledLeaderThatGetsItsRepliesLateNamesItsCurrentRound"),
                 Mutant.of(
                                 "CampaignNow from an abandoned transfer obeyed",
                                 "thesis 3.10",

@@ -68,7 +68,7 @@ final class Leadership {
         this.quorumHeardAt = now;
         this.quorumCheckAt = now + state.timeout;
         this.lease = new Lease(state.settings.leaseNanos());
-        this.transfers = new TransferCoordinator(state, this::votersHeard, lease, now);
+        this.transfers = new TransferCoordinator(state, this::votersHeard, () -> round, lease, now);
         state.stalls.leads(now);
         updateMembers(now);
     }

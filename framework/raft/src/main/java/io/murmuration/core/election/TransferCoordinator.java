@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ final class TransferCoordinator {
     private static final int FULL_LOG_DOUBLINGS_MAX = 4;
 
     private final ElectionState state;
+    private final LongSupplier round;
     private final LongFunction<Collection<VoterStatus>> voters;
     private final Lease lease;
     private final AppliedLag lag;
@@ -61,6 +63,9 @@ final class TransferCoordinator {
     /** When this leader may next give way. A transfer by priority has its own pause, which must not delay that. */
     private long retryAt;
 
+    /** Whether the successor must campaign because this leader commits nothing. */
+    private boolean urgent;
+
     private boolean leaving;
     private boolean stuckReported;
     /** Whether this leader has tried to give way for a full log. It repeats a failed transfer without a pause. */
@@ -82,7 +87,13 @@ final class TransferCoordinator {
      * @param voters returns the other voters that were heard within T of a given time
      * @param lease is given up when the successor is told to campaign
      */
-    TransferCoordinator(ElectionState state, LongFunction<Collection<VoterStatus>> voters, Lease lease, long now) {
+    TransferCoordinator(
+            ElectionState state,
+            LongFunction<Collection<VoterStatus>> voters,
+            LongSupplier round,
+            Lease lease,
+            long now) {
+        this.round = round;
         this.state = state;
         this.voters = voters;
         this.lease = lease;
@@ -201,7 +212,7 @@ final class TransferCoordinator {
             wanted(wanted, now);
         } else if (step instanceof HandOverStep.Level level && !campaigns) {
             // Log holds commands back for this voter, even if its GivenUp for an earlier one has crossed the choice.
-            campaign(level.to(), now);
+            campaign(level.to(), false, now);
         } else if (step instanceof HandOverStep.Yielding known) {
             yielding = known.voters();
         } else if (step instanceof HandOverStep.LogStaysFull) {
@@ -318,7 +329,7 @@ final class TransferCoordinator {
         }
         retryAt = now + RETRY_TIMEOUTS * state.timeout;
         state.markUnfit(state, log ? "its Log stalled" : disk ? "its disk stalled" : "nothing was committed", now);
-        campaign(winner, now);
+        campaign(winner, true, now);
         return true;
     }
 
@@ -495,7 +506,8 @@ final class TransferCoordinator {
         answer(new HandOverStep.Chosen(to));
     }
 
-    private void campaign(Peer to, long now) {
+    private void campaign(Peer to, boolean commitsNothing, long now) {
+        urgent = commitsNothing;
         successor = to;
         campaigns = true;
         until = now + state.timeout;
@@ -503,7 +515,11 @@ final class TransferCoordinator {
         tell(now);
     }
 
-    /** The message may be lost, so it is repeated every T/10 until a higher term arrives. */
+    /**
+     * The message may be lost, so it is repeated every T/10 until a higher term arrives. It names a round that the
+     * successor must have received lately. If it is urgent, that is not the last answered one, because the replies may
+     * be what is late.
+     */
     private void tell(long now) {
         Peer to = successor;
         if (to != null && now - tellAt >= 0) {
@@ -512,7 +528,10 @@ final class TransferCoordinator {
             voters.apply(now).stream()
                     .filter(status -> status.peer().equals(to))
                     .forEach(status -> state.send(
-                            to, new CampaignNow(state.term(), status.said().round())));
+                            to,
+                            new CampaignNow(
+                                    state.term(),
+                                    urgent ? round.getAsLong() : status.said().round())));
         }
     }
 

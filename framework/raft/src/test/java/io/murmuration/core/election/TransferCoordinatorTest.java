@@ -24,6 +24,7 @@ import io.murmuration.core.model.HandOverStep.Nobody;
 import io.murmuration.core.model.HandOverStep.Wanted;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.time.Fitness;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
@@ -258,6 +259,22 @@ final class TransferCoordinatorTest {
 
         assertThat(hung.when(TELL_N2).get(0)).isBetween(40L, 43L);
         assertThat(hung.only(Effect.Warn.class).get(0).what()).startsWith("This node's disk has finished no write");
+    }
+
+    @Test
+    void stalledLeaderThatGetsItsRepliesLateNamesItsCurrentRound() {
+        List<Object> said = new ArrayList<>();
+        for (int beat = 0; beat < 45; beat++) {
+            said.addAll(Rig.said(rig.runsFor(T.dividedBy(10))));
+            healthProbes(END, 9, 5, 9).accept(rig.election);
+            said.addAll(Rig.said(rig.receives(N2, new HeartbeatReply(1, 1, END, 9, true, 0))));
+            said.addAll(Rig.said(rig.receives(N3, new HeartbeatReply(1, 1, SHORT, 0, true, 0))));
+        }
+
+        assertThat(said)
+                .filteredOn(CampaignNow.class::isInstance)
+                .isNotEmpty()
+                .allMatch(order -> ((CampaignNow) order).round() >= 40);
     }
 
     @Test
