@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  */
 record Refusal(String cause, String advice, BiFunction<Release, MatchResult, Release> correction) {
     private static final String GO_BACK = "(?i)roll (this node |that node )?back|previous release"
-            + "|deploy (the|a) release (that (applied|wrote|declares)|with"
+            + "|deploy (the|a) release (that (applied|wrote|declares)|without it|with"
             + " version)|deploy that version|deploy a version that can";
 
     /** A refusal whose remedy is to deploy the release that ran before. */

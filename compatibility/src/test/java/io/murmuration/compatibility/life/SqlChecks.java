@@ -37,7 +37,9 @@ final class SqlChecks {
         ToolRun saved = ToolRun.of("sql " + life.archiving.directory + timeline + " --save " + without.file());
         saved.succeeds();
         boolean hasOldForms = saved.printed().contains("has values in a form that a migration changes");
-        assertThat(!hasOldForms || life.release.form > 1).as(saved.printed()).isTrue();
+        // After a rollback to the first of two steps, the other form is the later one.
+        boolean migrates = life.release.form > 1 || life.release.readsUpTo > 1;
+        assertThat(!hasOldForms || migrates).as(saved.printed()).isTrue();
         requireModel(life, without, !hasOldForms);
     }
 
