@@ -55,6 +55,12 @@ final class LeadershipMutants {
                                 "if (order.term() < 0) {")
                         .caughtByUnitTest(
                                 "io.murmuration.core.election.CandidacyTest#campaignNowOfAnotherTermStartsNoElection"),
+                Mutant.of("stalled leader looks for a successor once", "thesis 3.10", "it stays after one late reply")
+                        .patch(
+                                "core/election/TransferCoordinator.java",
+                                "winner == null ? greyTriedAt : greyAt",
+                                "greyAt")
+                        .caughtByUnitTest(SUCCESSIONS + "leaderThatCommitsNothingKeepsLookingForASuccessor"),
                 Mutant.of("stalled leader names an old round", "thesis 3.10", "a congested leader is never replaced")
                         .patch("core/election/TransferCoordinator.java", "urgent = commitsNothing;", "")
                         .caughtByUnitTest(SUCCESSIONS + "stalledLeaderThatGetsItsRepliesLateNamesItsCurrentRound"),

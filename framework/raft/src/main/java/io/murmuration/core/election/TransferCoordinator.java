@@ -74,6 +74,9 @@ final class TransferCoordinator {
     /** The commit index at which it was last reported that nothing commits. */
     private long greyAt = -1;
 
+    /** The one at which a successor was last told to campaign for that. Until then, the search for one goes on. */
+    private long greyTriedAt = -1;
+
     private long until;
     private long tellAt;
     private long checkAt;
@@ -305,7 +308,7 @@ final class TransferCoordinator {
     private boolean transferWithoutCatchUp(Collection<VoterStatus> heard, long now) {
         boolean log = state.stalls.logHangs(now);
         boolean disk = state.stalls.diskHangs(now);
-        boolean grey = greyAt != state.stalls.commit()
+        boolean grey = greyTriedAt != state.stalls.commit()
                 && state.stalls.nothingCommits(now)
                 && SuccessorRule.isQuorum(state.members, state.self, heard);
         if ((!log && !disk && !grey) || now - retryAt < 0) {
@@ -313,8 +316,12 @@ final class TransferCoordinator {
         }
         Peer winner = SuccessorRule.winner(state.members, heard).orElse(null);
         if (grey && !log && !disk) {
-            greyAt = state.stalls.commit();
             winner = winner == null ? bridge(heard) : winner;
+            if (winner == null && greyAt == state.stalls.commit()) {
+                return false;
+            }
+            greyAt = state.stalls.commit();
+            greyTriedAt = winner == null ? greyTriedAt : greyAt;
             state.warn("Entries have waited for a majority for " + millis(StallDetector.GREY_TIMEOUTS)
                     + " ms although a majority answers heartbeats. Check the followers' disks and the connections"
                     + " that carry the log. " + whoTakesOver(winner));

@@ -391,6 +391,16 @@ final class TransferCoordinatorTest {
     }
 
     @Test
+    void leaderThatCommitsNothingKeepsLookingForASuccessor() {
+        beats.pass(T.multipliedBy(10), healthProbes(END, 5, 9, 5), N3_SHORT);
+        assertThat(campaigns(beats)).isEmpty();
+
+        Beats both = new Beats(rig).pass(T, healthProbes(END, 5, 9, 5), Says.well(N2, SHORT), N3_SHORT);
+
+        assertThat(campaigns(both)).isNotEmpty();
+    }
+
+    @Test
     void leaderWhoseFollowerPullsALongSnapshotStays() {
         beats.pass(T.multipliedBy(40), healthProbes(END, 5, 9, 5), N3_SHORT);
 
