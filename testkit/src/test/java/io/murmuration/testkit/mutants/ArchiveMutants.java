@@ -45,7 +45,7 @@ final class ArchiveMutants {
                 Mutant.of("undone rollback still counts", RULE, "commands that the service has count as discarded")
                         .patch("data/archive/Discarded.java", "later.reversed()", "later")
                         .caughtByUnitTest(
-                                "io.murmuration.data.archive.DiscardedTest#aRollbackThatAnOperatorHasUndoneDiscardsNothing"),
+                                "io.murmuration.data.archive.DiscardedTest#anUndoneRollbackDiscardsNothing"),
                 Mutant.of("rollback taken for a gap", RULE, "commands that a rollback has discarded count as kept")
                         .patch(
                                 "data/archive/Discarded.java",

@@ -123,7 +123,7 @@ final class DiscardedTest {
     }
 
     @Test
-    void aRollbackThatAnOperatorHasUndoneDiscardsNothing() throws IOException {
+    void anUndoneRollbackDiscardsNothing() throws IOException {
         Epoch shared = new Epoch(1, 5, EntryId.NONE);
         EpochFile.write(sameGroup(2), List.of(List.of(new Epoch(2, 6, new EntryId(1, 1)), shared)));
         WrittenTimeline kept = new WrittenTimeline(directory, 3, 1).startAt(100);
