@@ -44,8 +44,18 @@ final class ArchiveMutants {
                         .caughtBy("RESTORABLE"),
                 Mutant.of("undone rollback still counts", RULE, "commands that the service has count as discarded")
                         .patch("data/archive/Discarded.java", "later.reversed()", "later")
-                        .caughtByUnitTest(
-                                "io.murmuration.data.archive.DiscardedTest#anUndoneRollbackDiscardsNothing"),
+                        .caughtByUnitTest("io.murmuration.data.archive.DiscardedTest#anUndoneRollbackDiscardsNothing"),
+                Mutant.of("older rollback is certain", RULE, "commands that the service has count as discarded")
+                        .patch("data/archive/Discarded.java", "isNewest ? found : found.inDoubt()", "found")
+                        .caughtByUnitTest("io.murmuration.data.archive.DiscardedTest"
+                                + "#aLaterTimelineWithoutEpochsMayHaveUndoneARollback"),
+                Mutant.of("unknown epochs taken for a gap", RULE, "discarded commands count as kept")
+                        .patch(
+                                "data/archive/Discarded.java",
+                                "end.index()) : Bounds.UNKNOWN",
+                                "end.index()) : Bounds.ALL_KEPT")
+                        .caughtByUnitTest("io.murmuration.data.archive.DiscardedTest"
+                                + "#withoutEpochsAGapWithAnElectionMayHideARollback"),
                 Mutant.of("rollback taken for a gap", RULE, "commands that a rollback has discarded count as kept")
                         .patch(
                                 "data/archive/Discarded.java",

@@ -38,6 +38,10 @@ public final class Discarded {
         Bounds and(Bounds other) {
             return new Bounds(Math.min(kept, other.kept), Math.min(lostAfter, other.lostAfter));
         }
+
+        Bounds inDoubt() {
+            return new Bounds(kept, Long.MAX_VALUE);
+        }
     }
 
     private final Archive archive;
@@ -85,6 +89,7 @@ public final class Discarded {
         EntryId fork = present.forks().get(own.groupId());
         Bounds bounds =
                 fork != null ? keptUntil(log, fork) : newest().logs().contains(own) ? Bounds.ALL_KEPT : Bounds.UNKNOWN;
+        boolean isNewest = true;
         for (Timeline timeline : later.reversed()) {
             int same = timeline.logs().indexOf(own);
             // A fork in an earlier term is from before this timeline, and has undone any rollback.
@@ -92,10 +97,13 @@ public final class Discarded {
                     && (fork == null
                             || fork.term() >= archive.startOf(timeline, same).term())) {
                 Bounds exact = afterCommonEpoch(log, timeline, same);
+                Bounds found = exact != null ? exact : withoutCommonEpoch(log, timeline, same);
+                // An operator may have undone the rollback of an earlier timeline.
+                bounds = bounds.and(isNewest ? found : found.inDoubt());
                 if (exact != null) {
-                    return bounds.and(exact); // An operator may have undone the rollback of an earlier timeline.
+                    return bounds;
                 }
-                bounds = bounds.and(withoutCommonEpoch(log, timeline, same));
+                isNewest = false;
             }
         }
         return bounds;
@@ -120,8 +128,12 @@ public final class Discarded {
         EntryId end = epochs.isEmpty() ? null : epochs.getLast().previous();
         Mark start = archive.startOf(timeline, same);
         Mark last = own.lastEntry().getValue();
-        boolean rolledBack = !has(own, start) && (start.index() <= last.index() || start.term() <= last.term());
-        return rolledBack ? new Bounds(-1, end == null ? start.index() : end.index()) : Bounds.ALL_KEPT;
+        if (has(own, start)) {
+            return Bounds.ALL_KEPT;
+        }
+        // A group that has run on after a rollback looks like one after a gap.
+        boolean rolledBack = start.index() <= last.index() || start.term() <= last.term();
+        return rolledBack ? new Bounds(-1, end == null ? start.index() : end.index()) : Bounds.UNKNOWN;
     }
 
     private static boolean has(Map<Long, Mark> epochs, Mark mark) {

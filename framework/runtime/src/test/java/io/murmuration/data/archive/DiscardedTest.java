@@ -136,6 +136,24 @@ final class DiscardedTest {
     }
 
     @Test
+    void withoutEpochsAGapWithAnElectionMayHideARollback() throws IOException {
+        sameGroup(100);
+
+        assertThat(fates()).containsOnly(POSSIBLY_DISCARDED);
+    }
+
+    @Test
+    void aLaterTimelineWithoutEpochsMayHaveUndoneARollback() throws IOException {
+        sameGroup(2);
+        WrittenTimeline unknown = new WrittenTimeline(directory, 3, 1).startAt(100);
+        unknown.term = 3;
+        unknown.nonce = 7;
+        unknown.checkpoint(30_000);
+
+        assertThat(fates()).containsOnly(POSSIBLY_DISCARDED);
+    }
+
+    @Test
     void withoutIntactEpochsARollbackIsBoundedByTheNextTimelinesStart() throws IOException {
         Path later = sameGroup(2);
         Files.write(later.resolve(EpochFile.NAME), new byte[] {1, 1, 0, 0, 0, 0});

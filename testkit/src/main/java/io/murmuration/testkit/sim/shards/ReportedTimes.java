@@ -11,12 +11,15 @@ import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.shards.ArchiveChecker.Checked;
 import io.murmuration.testkit.sim.shards.ArchiveCounts.Counted;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +29,13 @@ import org.jspecify.annotations.Nullable;
 final class ReportedTimes {
     private static final Pattern OPTIONS =
             Pattern.compile("--until (end|[-0-9T:.]+Z)(?: --timeline ([0-9TZ]+-[0-9a-f]{8}(?:\\.[0-9a-f]{8})?))?");
+    private static final String HIDDEN = "hidden";
 
     private final ArchiveChecker checker;
     private final Archive archive;
     private final ArchiveCounts counts;
     private final @Nullable Checked present;
-    private final Map<String, Checked> restored = new HashMap<>();
+    private final Map<String, Checked> restored = new TreeMap<>();
 
     /** {@code present} is the end of the newest timeline, if that has a base. */
     ReportedTimes(ArchiveChecker checker, ArchiveCounts counts, @Nullable Checked present) {
@@ -73,6 +77,23 @@ final class ReportedTimes {
             var _ = all.latestWithoutLoss();
         } catch (NotRestorable refused) {
             follow(String.valueOf(refused.getMessage()));
+        }
+    }
+
+    /** Judges the restored times again without the timelines' epochs, which an earlier release does not write. */
+    void requireTrueFatesWithoutEpochs(Path directory) throws IOException {
+        List<Path> files;
+        try (Stream<Path> all = Files.walk(directory)) {
+            files = all.filter(file -> file.endsWith("start.epochs")).toList();
+        }
+        for (Path file : files) {
+            Files.move(file, file.resolveSibling(HIDDEN));
+        }
+        for (Checked checked : restored.values()) {
+            requireTrueFate(checked);
+        }
+        for (Path file : files) {
+            Files.move(file.resolveSibling(HIDDEN), file);
         }
     }
 

@@ -193,6 +193,7 @@ public final class ServiceArchive {
         reported.requireTrueFate(checker.restoreAny(random));
         if (checker.archive().timelines().size() > 1) {
             reported.restoreAll(List.of());
+            reported.requireTrueFatesWithoutEpochs(archiver.directory());
         }
         for (int log = 0; log < shards.size(); log++) {
             History restored = latest.shards().get(log).history();
