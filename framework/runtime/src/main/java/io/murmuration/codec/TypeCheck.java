@@ -48,6 +48,9 @@ final class TypeCheck {
         }
         walk.families().forEach(this::tryFamily);
         walk.classes().forEach(this::warnOfKotlinObject);
+        for (Class<?> type : walk.classes()) {
+            NodeDependentTypes.warningsFor(type, cbor.mapper()).forEach(text -> LOG.warn("[{}] {}", group, text));
+        }
     }
 
     /** Decoding it as its one instance could change what the replay of an existing log gives. */

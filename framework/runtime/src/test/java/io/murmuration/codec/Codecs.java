@@ -3,6 +3,7 @@ package io.murmuration.codec;
 import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.core.model.Codec;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Creates the codecs of plain state machines in one ActorSystem with the default configuration. */
@@ -15,6 +16,11 @@ final class Codecs implements AutoCloseable {
 
     Codec of(Object initial, Class<?> commands) {
         return Releases.codec(system, initial, commands);
+    }
+
+    /** Runs the checks of a group's start, which must log a warning with this text once. */
+    void expectWarning(Class<?> command, String text) {
+        LoggingTestKit.warn(text).expect(system, () -> of(command));
     }
 
     CborSerializer cbor() {
