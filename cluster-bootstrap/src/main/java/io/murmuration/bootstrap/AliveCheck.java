@@ -2,6 +2,7 @@ package io.murmuration.bootstrap;
 
 import io.murmuration.Murmuration;
 import io.murmuration.actor.node.QuarantineStatus;
+import io.murmuration.actor.replica.OccupiedLeaders;
 import io.murmuration.persistence.MurmurationStorage;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,9 +13,9 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 
 /**
  * The liveness check behind {@code /alive}. It passes unless the journal has failed, a group has stopped permanently,
- * or a quarantine requires this node to restart. In the last case the stage fails, because only then does Pekko
- * Management include the reason in its response. The check never depends on leadership, since a restart does not help
- * an election.
+ * or a quarantine or an endless query requires this node to restart. In the last two cases the stage fails, because
+ * only then does Pekko Management include the reason in its response. The check never fails for the lack of a leader,
+ * since a restart does not help an election.
  *
  * @since 0.1.0
  */
@@ -32,9 +33,11 @@ public final class AliveCheck implements Supplier<CompletionStage<Boolean>> {
 
     @Override
     public CompletionStage<Boolean> get() {
-        Optional<String> quarantine = QuarantineStatus.get(system).restartReason();
-        if (quarantine.isPresent()) {
-            return CompletableFuture.failedFuture(new IllegalStateException(quarantine.get()));
+        Optional<String> reason = QuarantineStatus.get(system)
+                .restartReason()
+                .or(OccupiedLeaders.of(Adapter.toTyped(system))::restartReason);
+        if (reason.isPresent()) {
+            return CompletableFuture.failedFuture(new IllegalStateException(reason.get()));
         }
         boolean groupsLive = Murmuration.get(Adapter.toTyped(system)).failed().isEmpty();
         return CompletableFuture.completedFuture(

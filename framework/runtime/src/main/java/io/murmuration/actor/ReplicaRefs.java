@@ -7,7 +7,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * The last three drop any message that arrives earlier, which the protocol tolerates like any lost message.
  *
  * @param gateway the group's Gateway on this node, which outlives the five above
- * @param folds shows the Machine's progress without a message
+ * @param activity shows the Machine's progress without a message
  * @param logProgress the same for Log
  */
 public record ReplicaRefs(
@@ -18,7 +18,7 @@ public record ReplicaRefs(
         ActorRef<SnapshotsMessage> snapshots,
         ActorRef<GatewayMessage> gateway,
         ActorRef<GroupMessage> group,
-        FoldTimer folds,
+        MachineActivity activity,
         ActorProgress logProgress)
         implements ElectionMessage, LogMessage, MachineMessage, StoreMessage, SnapshotsMessage {
 
@@ -31,6 +31,19 @@ public record ReplicaRefs(
             ActorRef<SnapshotsMessage> snapshots,
             ActorRef<GatewayMessage> gateway,
             ActorRef<GroupMessage> group) {
-        this(election, log, machine, store, snapshots, gateway, group, new FoldTimer(() -> 0, 0), new ActorProgress());
+        this(
+                election,
+                log,
+                machine,
+                store,
+                snapshots,
+                gateway,
+                group,
+                new MachineActivity(() -> 0),
+                new ActorProgress());
+    }
+
+    public FoldTimer folds() {
+        return activity.folds();
     }
 }

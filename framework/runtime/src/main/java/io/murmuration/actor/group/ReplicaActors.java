@@ -226,7 +226,7 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                 Objects.requireNonNull(snapshots),
                 context.gateway(),
                 context.actor().getSelf(),
-                activity.folds(),
+                activity,
                 new ActorProgress());
         introduce(refs, state, lean, activity);
         lifecycle.actorsStarted();

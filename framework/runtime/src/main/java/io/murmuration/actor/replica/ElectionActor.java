@@ -3,11 +3,13 @@ package io.murmuration.actor.replica;
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.ReplicaRefs;
+import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.dispatch.StarvationMonitor;
 import io.murmuration.actor.driver.ElectionDriver;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.election.Election;
 import io.murmuration.core.election.ElectionSettings;
+import io.murmuration.core.election.Role;
 import io.murmuration.core.model.time.LinkWindows;
 import io.murmuration.core.model.time.LostTime;
 import java.time.Duration;
@@ -17,6 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -94,22 +97,40 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
         ElectionDriver driver = new ElectionDriver(context.replica(), core, group.electionTimeout(), host, this, lost);
         driver.watch(refs.logProgress(), refs.folds());
         driver.start();
-        return Behaviors.receiveMessage(message -> {
-            if (message instanceof ElectionMessage.AskStatus ask) {
-                ask.replyTo()
-                        .tell(
-                                monitor == null
-                                        ? driver.status()
-                                        : driver.status(
-                                                monitor.problem(),
-                                                RedundancyReports.of(actor.getSystem())
-                                                        .get(context.group())));
-            } else if (!(message instanceof ReplicaRefs)) {
-                core.suspendPriority(drained.getAsBoolean());
-                driver.receive(message);
-            }
-            return Behaviors.same();
-        });
+        OccupiedLeaders.Watch occupied = (monitor == null
+                        ? new OccupiedLeaders()
+                        : OccupiedLeaders.of(actor.getSystem()))
+                .watch(
+                        context.group(),
+                        refs.activity(),
+                        group.electionTimeout(),
+                        () -> core.view(clock.getAsLong()).role() == Role.LEADER
+                                && !core.isReplaceable(clock.getAsLong()));
+        return Behaviors.receive(
+                (_, message) -> {
+                    if (message instanceof ElectionMessage.AskStatus ask) {
+                        ask.replyTo().tell(status(driver, context.group(), monitor));
+                    } else if (!(message instanceof ReplicaRefs)) {
+                        core.suspendPriority(drained.getAsBoolean());
+                        driver.receive(message);
+                        occupied.check();
+                    }
+                    return Behaviors.same();
+                },
+                (_, signal) -> {
+                    if (signal instanceof PostStop) {
+                        occupied.end();
+                    }
+                    return Behaviors.unhandled();
+                });
+    }
+
+    private StatusPart status(ElectionDriver driver, String group, @Nullable StarvationMonitor monitor) {
+        return monitor == null
+                ? driver.status()
+                : driver.status(
+                        monitor.problem(),
+                        RedundancyReports.of(actor.getSystem()).get(group));
     }
 
     @Override
