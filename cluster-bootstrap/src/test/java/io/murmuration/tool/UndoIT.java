@@ -145,12 +145,65 @@ final class UndoIT {
         assertEachPeriodOnce(lastOldPeriod + 3);
         assertThat(undo(until).exits(2).err()).contains("this undo may be complete");
         assertThat(isHeld()).isFalse();
+        follower.awaitNow();
+        assertThat(CommandRun.of("check-backup", backup()).exits(1).out()).contains("is outdated");
 
         stopNodes();
         String gone = undo(until, "--data-dir", root.resolve("Ann's new {node}"))
                 .exits(0)
                 .out();
         assertThat(linesOf(gone, "murmuration restore ")).isEqualTo(restores);
+    }
+
+    @ParameterizedTest(name = "sharded: {0}")
+    @ValueSource(booleans = {true, false})
+    void aBackupIsRefusedOnceTheOldServiceHasBeenReleased(boolean sharded) throws Exception {
+        shards = new ShardSettings(2, 1);
+        makeAMistake("n1", sharded);
+        String until = timeOfMistake();
+        String restore =
+                linesOf(undo(until).exits(0).out(), "murmuration restore ").get(0);
+        nodes.run(members, "release timers,projections --confirm shop").exits(0);
+        follower.awaitNow();
+        CommandRun.of("check-backup", backup()).exits(0);
+
+        chargeBetweenHolds();
+        follower.awaitNow();
+
+        Object[] words = words(restore).stream().skip(1).toArray();
+        assertThat(CommandRun.of(words).exits(2).err()).contains("the service was released at", "Repeat the undo");
+        assertThat(root.resolve("before-n1")).doesNotExist();
+        assertThat(CommandRun.of("check-backup", backup()).exits(1).out()).contains("is outdated");
+
+        String printed = undo(until).exits(0).out();
+        int lastOldPeriod = periodsOf("ann").size();
+        stopNodes();
+        run(restore);
+        start(node -> words(linesOf(printed, "n1: ").get(0).substring(4)));
+        follower.awaitNow();
+        CommandRun.of("check-backup", backup()).exits(0); // The restored service is still held.
+        run(linesOf(printed, "murmuration release").get(0));
+        decide();
+        assertEachPeriodOnce(lastOldPeriod + 3);
+    }
+
+    @Test
+    void aBackupIsRefusedIfTheArchiveHasAGapSinceTheUndoButNotIfItIsElsewhere() throws Exception {
+        makeAMistake("n1", false);
+        undo(timeOfMistake()).exits(0);
+        follower.stop();
+        chargeBetweenHolds();
+        nodes.run(members, "purge").exits(0);
+        follow();
+        follower.stop();
+
+        assertThat(CommandRun.of("check-backup", backup()).exits(1).out()).contains("may have run unheld");
+
+        Files.move(archive(), root.resolve("elsewhere"));
+        assertThat(CommandRun.of("restore", backup(), "--data-dir", root.resolve("new"), "--node=n1", "--members=n1")
+                        .exits(0)
+                        .err())
+                .contains("cannot be checked here");
     }
 
     @Test

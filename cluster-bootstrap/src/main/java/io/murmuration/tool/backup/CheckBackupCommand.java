@@ -10,6 +10,7 @@ import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.data.HoldRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,6 +67,10 @@ public final class CheckBackupCommand implements Callable<Integer> {
                 return ArchiveCheck.run(path, json, output);
             }
             String content = Files.isDirectory(path) ? checkService(path, json, problems) : checkGroup(path, json);
+            HoldRecord.requireLasted(path, warning -> {
+                output.progress("Warning: " + warning);
+                json.withArray("warnings").add(warning);
+            });
             output.line("%s is %s: %s.", path, problems.isEmpty() ? "intact" : "not usable", content);
         } catch (IOException unusable) {
             problems.add(String.valueOf(unusable.getMessage()));

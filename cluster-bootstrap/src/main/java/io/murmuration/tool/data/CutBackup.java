@@ -20,6 +20,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -74,8 +75,14 @@ final class CutBackup {
         this.effects = effects;
     }
 
-    /** Whether a path is a backup that {@link #writeTo} has written of the same groups at the same time. */
-    static boolean isOf(Path path, Cut cut) {
+    static List<String> groupIdsOf(Cut cut) {
+        return cut.interval().timeline().logs().stream()
+                .map(log -> log.groupId().toString())
+                .toList();
+    }
+
+    /** Whether a path is a backup that {@link #writeTo} has written of these groups at this time. */
+    static boolean isOf(Path path, List<String> groupIds, Instant time) {
         List<BackupInfo> found;
         try {
             found = Files.isDirectory(path)
@@ -84,10 +91,10 @@ final class CutBackup {
         } catch (IOException other) {
             return false;
         }
-        return cut.interval().timeline().logs().stream()
-                .allMatch(log -> found.stream()
-                        .anyMatch(info -> info.groupId().equals(log.groupId().toString())
-                                && info.taken().equals(cut.time())));
+        return groupIds.stream()
+                .allMatch(id -> found.stream()
+                        .anyMatch(info ->
+                                info.groupId().equals(id) && info.taken().equals(time)));
     }
 
     /** Writes a file, or for a service a directory, which must not exist. */

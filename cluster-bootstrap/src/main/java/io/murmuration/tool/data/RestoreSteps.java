@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.cli.ShellWords;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,6 +121,9 @@ record RestoreSteps(TimeRestore.Written written, @Nullable String dataDirectory,
         return new Step(
                 "restore",
                 "Restore each member on its machine, as the node's user, who must be able to read the backup or a copy."
+                        + (Files.exists(HoldRecord.beside(written.backup()))
+                                ? " If they use copies, first run murmuration check-backup on the original."
+                                : "")
                         + " If the nodes run other groups too, add a backup of each, or it starts empty:",
                 lines);
     }

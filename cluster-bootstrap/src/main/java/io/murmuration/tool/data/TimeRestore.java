@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +59,7 @@ public final class TimeRestore {
             CutBackup backup,
             DeliveredEffects effects,
             boolean hasOutcomes,
-            Instant listedUntil,
+            Interval listed,
             List<String> warnings) {}
 
     /**
@@ -147,7 +146,14 @@ public final class TimeRestore {
                             .add("This replaces the backup of an earlier run. If you have restored any member"
                                     + " from that, empty its new data directory, and restore it again.");
                 }
-                // The backup comes last, so it never exists without its list.
+                // The backup comes last, so it never exists without its list and the record of its hold.
+                if (isUndo && holdLasts && result.effects().endsHeld()) {
+                    Path hold = Staging.newFile(staging.directory().resolve("hold"));
+                    HoldRecord.write(hold, archive, result.cut(), result.listed());
+                    staging.publish(hold, HoldRecord.beside(target));
+                } else {
+                    Files.deleteIfExists(HoldRecord.beside(target));
+                }
                 staging.publish(list, effects);
                 staging.publish(backup, target);
                 print(result, target, effects, output);
@@ -198,7 +204,7 @@ public final class TimeRestore {
     private boolean isRepeated(Path target, Cut cut) {
         if (!Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             return false;
-        } else if (isUndo && CutBackup.isOf(target, cut)) {
+        } else if (isUndo && CutBackup.isOf(target, CutBackup.groupIdsOf(cut), cut.time())) {
             return true;
         }
         throw taken(target);
@@ -241,7 +247,7 @@ public final class TimeRestore {
                             && stop.timeMillis() > cut.time().toEpochMilli())
                     .forEach(stop -> warnings.add(stop.group() + " ends with a later timestamp, because its leader's"
                             + " clock was ahead of the archiver's. That entry was committed before the time."));
-            return new Result(cut, backup, effects, hasOutcomes, listed.until(), warnings);
+            return new Result(cut, backup, effects, hasOutcomes, listed, warnings);
         }
     }
 
@@ -258,7 +264,7 @@ public final class TimeRestore {
                 result.backup().stops.stream()
                         .map(stop -> Output.row(
                                 stop.group(), stop.index(), ArchiveTimes.format(stop.timeMillis()), stop.applied())));
-        result.effects().print(output, result.listedUntil(), list, result.hasOutcomes());
+        result.effects().print(output, result.listed().until(), list, result.hasOutcomes());
         result.warnings().forEach(warning -> output.progress("Warning: " + warning));
     }
 
@@ -289,7 +295,7 @@ public final class TimeRestore {
         ObjectNode effects = json.putObject("effects")
                 .put("file", list.toString())
                 .put("inBackup", result.hasOutcomes())
-                .put("until", ArchiveTimes.format(result.listedUntil()));
+                .put("until", ArchiveTimes.format(result.listed().until()));
         result.effects().json(json, effects);
         result.warnings().forEach(json.putArray("warnings")::add);
         return json;

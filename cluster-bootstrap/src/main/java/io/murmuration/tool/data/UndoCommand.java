@@ -215,8 +215,7 @@ public final class UndoCommand extends RemoteCommand {
             output.line("");
             output.line("The old service is held. To keep it instead, skip these steps, and run:");
             output.line("     %s", ShellWords.join(release));
-            output.line(
-                    "Then delete the backup, which lacks the outcomes of later effects and would deliver them again.");
+            output.line("Then delete the backup, which lacks the outcomes of later effects.");
         }
         output.document(json);
     }

@@ -16,6 +16,7 @@ import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.RemoteCommand;
+import io.murmuration.tool.data.HoldRecord;
 import io.murmuration.tool.data.Resharding;
 import io.murmuration.tool.data.TimeRestore;
 import java.io.IOException;
@@ -110,6 +111,7 @@ public final class RestoreCommand implements Callable<Integer> {
     private final Map<String, Restored> groups = new TreeMap<>();
 
     private final List<ServiceRestore> services = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     private record Restored(BackupSource backup, RestorePoint point, boolean alone) {}
 
@@ -163,6 +165,9 @@ public final class RestoreCommand implements Callable<Integer> {
         List<String> members = members();
         try {
             OfflineStorage.requireEmpty(folder);
+            for (Path file : files) {
+                HoldRecord.requireLasted(file, warnings::add);
+            }
             check(resharding.apply(files.get(0), folder, output::progress), members);
             for (Path file : files.subList(1, files.size())) {
                 check(file, members);
@@ -273,7 +278,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 !services.isEmpty()
                         ? "its members are all"
                         : members.size() == 1 ? "it is" : String.join(", ", members) + " are all");
-        List<String> warnings = new ArrayList<>(resharding.warnings());
+        warnings.addAll(resharding.warnings());
         groups.forEach((name, group) -> {
             if (group.alone() && SHARDED.matcher(name).matches()) {
                 warnings.add("Group " + name + " is named like a part of a sharded service. Restoring such a group"
@@ -308,8 +313,8 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         if (holds.stream().anyMatch(work -> !work.isEmpty())) {
             output.line("The backup has a stored hold, so that work waits for murmuration release.");
-            output.line("If it comes from murmuration undo, and the old service has been released since, repeat the"
-                    + " undo and restore its new backup instead. This one would deliver the later effects again.");
+            output.line("If it is a copy of the backup of murmuration undo, run murmuration check-backup on the"
+                    + " original, which says whether you must repeat the undo.");
         }
     }
 
