@@ -34,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class EndlessQueryIT {
     private static final List<String> MEMBERS = List.of("n1", "n2", "n3");
 
-    /** With the election timeout of this test, a query counts as endless after 24 s. */
-    private static final Duration LONGER_THAN_ENDLESS = Duration.ofSeconds(30);
+    /** With the election timeout of this test, a query counts as endless after 24 to 48 s. */
+    private static final Duration LONGER_THAN_ENDLESS = Duration.ofSeconds(55);
 
     record Endless() implements Query<Long> {}
 
@@ -50,6 +50,9 @@ final class EndlessQueryIT {
         nodes = new AdminNodes(root, String.join(",", MEMBERS));
         MEMBERS.forEach(this::start);
         replicas.values().forEach(replica -> result(replica.ask(new Add(1), LONG)));
+        await().atMost(LONG)
+                .until(() -> replicas.values().stream()
+                        .allMatch(replica -> result(replica.status()).featureLevel() >= 8));
     }
 
     @AfterEach

@@ -146,7 +146,7 @@ final class UndoIT {
         assertThat(undo(until).exits(2).err()).contains("this undo may be complete");
         assertThat(isHeld()).isFalse();
         follower.awaitNow();
-        assertThat(CommandRun.of("check-backup", backup()).exits(1).out()).contains("is outdated");
+        assertThat(CommandRun.of("check-backup", backup()).exits(1).out()).contains("may be outdated");
 
         stopNodes();
         String gone = undo(until, "--data-dir", root.resolve("Ann's new {node}"))
@@ -171,9 +171,9 @@ final class UndoIT {
         follower.awaitNow();
 
         Object[] words = words(restore).stream().skip(1).toArray();
-        assertThat(CommandRun.of(words).exits(2).err()).contains("the service was released at", "Repeat the undo");
+        assertThat(CommandRun.of(words).exits(2).err()).contains("The service was released at", "Repeat the undo");
         assertThat(root.resolve("before-n1")).doesNotExist();
-        assertThat(CommandRun.of("check-backup", backup()).exits(1).out()).contains("is outdated");
+        assertThat(CommandRun.of("check-backup", backup()).exits(1).out()).contains("may be outdated");
 
         String printed = undo(until).exits(0).out();
         int lastOldPeriod = periodsOf("ann").size();
@@ -198,12 +198,36 @@ final class UndoIT {
         follower.stop();
 
         assertThat(CommandRun.of("check-backup", backup()).exits(1).out()).contains("may have run unheld");
+        Files.delete(Archive.read(archive(), line -> {}).bases().get(1).file(0));
+        assertThat(Archive.read(archive(), line -> {}).intervals()).hasSize(1);
+        assertThat(CommandRun.of("check-backup", backup()).exits(1).out()).contains("may have run unheld");
 
         Files.move(archive(), root.resolve("elsewhere"));
         assertThat(CommandRun.of("restore", backup(), "--data-dir", root.resolve("new"), "--node=n1", "--members=n1")
                         .exits(0)
                         .err())
                 .contains("cannot be checked here");
+    }
+
+    @Test
+    void aBackupIsRefusedIfDamageHidesWhatHasFollowedTheUndo() throws Exception {
+        makeAMistake("n1", false);
+        undo(timeOfMistake()).exits(0);
+        int intact = Archive.read(archive(), line -> {}).files().size();
+        chargeBetweenHolds();
+        follower.awaitNow();
+        follower.awaitNow(); // Only a later segment shows that one is missing.
+        follower.stop();
+        List<SegmentFile> files = Archive.read(archive(), line -> {}).files();
+        while (files.get(intact).describe().parts().get(0).chunks().isEmpty()) {
+            intact++;
+        }
+
+        flipByte(files.get(intact).path(), 2);
+        assertThat(CommandRun.of("check-backup", backup()).exits(1).out()).contains("may be outdated");
+
+        Files.delete(files.get(intact).path());
+        assertThat(CommandRun.of("check-backup", backup()).exits(1).out()).contains("may be outdated");
     }
 
     @Test

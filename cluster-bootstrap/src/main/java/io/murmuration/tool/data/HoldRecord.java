@@ -10,6 +10,7 @@ import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.data.archive.Archive;
 import io.murmuration.data.archive.Cut;
+import io.murmuration.data.archive.DamagedFile;
 import io.murmuration.data.archive.Interval;
 import io.murmuration.data.archive.LogCursor;
 import io.murmuration.data.archive.Timeline;
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -74,21 +76,18 @@ public final class HoldRecord {
             return;
         }
         HoldRecord hold;
-        String doubt;
+        String problem;
         try {
             hold = read(file);
-            doubt = hold.doubt();
+            problem = hold.problem(file, warnings);
         } catch (IOException unreadable) {
             warnings.accept("Whether the old service has stayed held since the undo cannot be checked here ("
                     + unreadable + "). Before you release the restored one, run murmuration check-backup on the"
                     + " backup that the undo has written, where the archive is.");
             return;
         }
-        if (doubt != null && CutBackup.isOf(backup, hold.groupIds, hold.taken)) {
-            throw new IOException(backup + " is outdated: " + doubt + ". A service that starts from it would deliver"
-                    + " the later effects again. Repeat the undo, which also works when the nodes are stopped, and"
-                    + " restore its new backup. To use this one regardless, as for a copy that reaches no receiver,"
-                    + " delete " + file + ".");
+        if (problem != null && CutBackup.isOf(backup, hold.groupIds, hold.taken)) {
+            throw new IOException(backup + " may be outdated, and deliver effects a second time. " + problem);
         }
     }
 
@@ -104,28 +103,67 @@ public final class HoldRecord {
         }
     }
 
-    /** Returns null if the archive shows that effects were held up to its end. */
-    private @Nullable String doubt() throws IOException {
-        List<Interval> intervals = Archive.read(archive, line -> {}).intervals();
-        if (intervals.isEmpty()) {
-            throw new IOException(archive + " has no restorable time");
+    /** Returns the problem and its remedy, or null if the archive shows that effects were held up to its end. */
+    private @Nullable String problem(Path file, Consumer<String> warnings) throws IOException {
+        Archive found = Archive.read(archive, line -> {});
+        if (found.timelines().isEmpty()) {
+            throw new IOException(archive + " has no log");
         }
-        Interval previous = null;
-        for (Interval interval : intervals) {
-            if (previous != null || hasRecordedEnd(interval)) {
-                if (previous != null && !beginsHeld(interval, previous.timeline())) {
-                    return "the service may have run unheld between " + ArchiveTimes.format(previous.until()) + " and "
-                            + ArchiveTimes.format(interval.from()) + ", which the archive does not cover";
-                }
-                Entry release = firstRelease(interval, previous == null ? indices : baseIndices(interval));
-                if (release != null) {
-                    return "the service was released at " + ArchiveTimes.format(release.timeMillis())
-                            + ", after the undo had written it";
-                }
-                previous = interval;
+        List<Interval> intervals = new ArrayList<>();
+        for (Interval interval : found.intervals()) {
+            if (!intervals.isEmpty() || hasRecordedEnd(interval)) {
+                intervals.add(interval);
             }
         }
-        return previous == null ? "the archive " + archive + " no longer has the log that has followed the undo" : null;
+        String regardless = " delete " + file + ", and release only the timers until you have reviewed the effects.";
+        if (intervals.isEmpty()) {
+            return "The archive " + archive + " no longer has the log from the time of the undo. Repeat the undo if it"
+                    + " still restores that time. Otherwise" + regardless;
+        }
+        String doubt;
+        try {
+            doubt = doubt(found, intervals, warnings);
+        } catch (DamagedFile damaged) {
+            doubt = "The log that has followed the undo cannot be read: " + damaged.getMessage();
+        }
+        return doubt == null
+                ? null
+                : doubt + " Repeat the undo, which also works when the nodes are stopped, and restore its new backup."
+                        + " To use this one regardless," + regardless
+                        + " A node that joins a restored service needs no backup, but an empty directory.";
+    }
+
+    private @Nullable String doubt(Archive found, List<Interval> intervals, Consumer<String> warnings)
+            throws IOException {
+        Interval last = null;
+        for (Interval interval : intervals) {
+            if (last != null && (found.continuesAfter(last) || !beginsHeld(interval, last.timeline()))) {
+                return gapAfter(last);
+            }
+            Entry release = firstRelease(interval, last == null ? indices : baseIndices(interval));
+            if (release != null) {
+                return "The service was released at " + ArchiveTimes.format(release.timeMillis()) + ", after the undo.";
+            }
+            last = interval;
+        }
+        // A log without a base backup is in no interval.
+        Timeline end = intervals.getLast().timeline();
+        List<Timeline> later = found.timelines().stream()
+                .filter(each -> each.id().compareTo(end.id()) > 0)
+                .toList();
+        if (found.continuesAfter(intervals.getLast())
+                || later.stream().anyMatch(each -> each.logs().equals(end.logs()))) {
+            return gapAfter(intervals.getLast());
+        } else if (!later.isEmpty()) {
+            warnings.accept("A service has been restored since the undo, and the archive cannot tell yet whether it is"
+                    + " held. If it has been released, repeat the undo, or its effects are delivered again.");
+        }
+        return null;
+    }
+
+    private static String gapAfter(Interval interval) {
+        return "The service may have run unheld after " + ArchiveTimes.format(interval.until())
+                + ", where the archive has a gap.";
     }
 
     private boolean hasRecordedEnd(Interval interval) throws IOException {

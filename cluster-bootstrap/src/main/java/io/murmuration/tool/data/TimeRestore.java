@@ -144,7 +144,8 @@ public final class TimeRestore {
                     Files.move(target, staging.directory().resolve("replaced"));
                     result.warnings()
                             .add("This replaces the backup of an earlier run. If you have restored any member"
-                                    + " from that, empty its new data directory, and restore it again.");
+                                    + " from that, empty its new data directory, and restore it again. Replace all"
+                                    + " copies of it.");
                 }
                 // The backup comes last, so it never exists without its list and the record of its hold.
                 if (isUndo && holdLasts && result.effects().endsHeld()) {

@@ -39,6 +39,14 @@ final class NodeDependentTypes {
         } else if (InstanceFields.isJdk(type) || type.isArray() || type.isEnum()) {
             return List.of();
         }
+        try {
+            return patternsOf(type, mapper);
+        } catch (RuntimeException | LinkageError notABean) {
+            return List.of(); // Jackson itself does not look into a class that has its own serializer.
+        }
+    }
+
+    private static List<String> patternsOf(Class<?> type, ObjectMapper mapper) {
         List<String> warnings = new ArrayList<>();
         SerializationConfig config = mapper.getSerializationConfig();
         for (BeanPropertyDefinition property :
@@ -50,7 +58,8 @@ final class NodeDependentTypes {
                 warnings.add("the pattern \"" + format.getPattern() + "\" of " + type.getName() + "."
                         + property.getName() + " has no locale, so a node with another default cannot read that value,"
                         + " or reads another date. Add the locale that has written the stored values to its"
-                        + " @JsonFormat. This node's is \"" + Locale.getDefault() + "\".");
+                        + " @JsonFormat. This node's is \"" + Locale.getDefault()
+                        + "\". A locale with a country needs Jackson 2.22 or newer.");
             }
         }
         return warnings;

@@ -3,6 +3,7 @@ package io.murmuration.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.murmuration.machine.Command;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,6 +45,15 @@ final class NodeDependentTypesTest {
 
             @JsonFormat(shape = JsonFormat.Shape.NUMBER) Date millis) {}
 
+    /** Such a class is usable with a serializer of its own. */
+    static final class Conflicting {
+        @JsonProperty("same")
+        int one;
+
+        @JsonProperty("same")
+        int other;
+    }
+
     @AutoClose
     private static final Codecs CODECS = new Codecs();
 
@@ -59,6 +69,7 @@ final class NodeDependentTypesTest {
     void onlyAPatternThatUsesTheDefaultLocaleGetsAWarning() {
         assertThat(warningsFor(Localized.class)).hasSize(3);
         assertThat(warningsFor(Portable.class)).isEmpty();
+        assertThat(warningsFor(Conflicting.class)).isEmpty();
     }
 
     private static List<String> warningsFor(Class<?> type) {

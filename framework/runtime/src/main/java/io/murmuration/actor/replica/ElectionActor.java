@@ -102,6 +102,7 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
                         : OccupiedLeaders.of(actor.getSystem()))
                 .watch(
                         context.group(),
+                        context.self().node(),
                         refs.activity(),
                         group.electionTimeout(),
                         () -> core.view(clock.getAsLong()).role() == Role.LEADER
@@ -113,7 +114,7 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
                     } else if (!(message instanceof ReplicaRefs)) {
                         core.suspendPriority(drained.getAsBoolean());
                         driver.receive(message);
-                        occupied.check();
+                        occupied.check(core.members());
                     }
                     return Behaviors.same();
                 },
