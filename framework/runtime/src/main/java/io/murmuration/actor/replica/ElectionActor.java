@@ -97,16 +97,13 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
         ElectionDriver driver = new ElectionDriver(context.replica(), core, group.electionTimeout(), host, this, lost);
         driver.watch(refs.logProgress(), refs.folds());
         driver.start();
-        OccupiedLeaders.Watch occupied = (monitor == null
-                        ? new OccupiedLeaders()
-                        : OccupiedLeaders.of(actor.getSystem()))
-                .watch(
-                        context.group(),
-                        context.self().node(),
-                        refs.activity(),
-                        group.electionTimeout(),
-                        () -> core.view(clock.getAsLong()).role() == Role.LEADER
-                                && !core.isReplaceable(clock.getAsLong()));
+        OccupiedLeaders leaders = monitor == null ? new OccupiedLeaders() : OccupiedLeaders.of(actor.getSystem());
+        OccupiedLeaders.Watch occupied = leaders.watch(
+                context.group(),
+                context.self().node(),
+                refs.activity(),
+                group.electionTimeout(),
+                () -> core.view(clock.getAsLong()).role() == Role.LEADER && !core.isReplaceable(clock.getAsLong()));
         return Behaviors.receive(
                 (_, message) -> {
                     if (message instanceof ElectionMessage.AskStatus ask) {
