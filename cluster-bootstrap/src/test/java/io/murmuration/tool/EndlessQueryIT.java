@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,8 @@ final class EndlessQueryIT {
     private static final Duration LONGER_THAN_ENDLESS = Duration.ofSeconds(55);
 
     record Endless() implements Query<Long> {}
+
+    record Sum() implements Query<Long> {}
 
     private final Map<String, MurmurationNode> running = new TreeMap<>();
     private final Map<String, Replica<Long>> replicas = new TreeMap<>();
@@ -82,26 +85,41 @@ final class EndlessQueryIT {
 
     @Test
     void noNodeAsksWhileOneMemberServes() {
-        String leader = result(replicas.get("n1").status()).leader();
-        String spared = leader.equals("n1") ? "n2" : "n1";
+        String spared = leader().equals("n1") ? "n2" : "n1";
         occupy(MEMBERS.stream().filter(name -> !name.equals(spared)).toList());
 
         await().during(LONGER_THAN_ENDLESS)
                 .atMost(LONG.multipliedBy(2))
                 .until(() -> failing().isEmpty());
+        assertThat(result(replicas.get(spared).query(new Sum(), LONG))).isEqualTo(3);
         assertThat(result(replicas.get(spared).ask(new Add(1), LONG))).isEqualTo(4);
     }
 
+    /** Local reads occupy the followers, because a member that is warned in time refuses the query. */
     private void occupy(List<String> names) {
+        String leader = leader();
+        var _ = replicas.get(leader).query(new Endless(), LONG);
+        await().atMost(LONG).until(() -> !occupied.isEmpty());
         for (String name : names) {
-            var _ = replicas.get(name).query(new Endless(), LONG);
+            if (!occupied.contains(name)) {
+                var _ = replicas.get(name).readLocal(_ -> hang(name));
+            }
         }
         await().atMost(LONG).until(() -> occupied.containsAll(names));
     }
 
+    private long hang(String name) {
+        occupied.add(name);
+        return ends.get(name).join();
+    }
+
+    private String leader() {
+        return await().atMost(LONG)
+                .until(() -> result(replicas.get("n1").status()).leader(), Objects::nonNull);
+    }
+
     private void start(String name) {
-        CompletableFuture<Long> end = new CompletableFuture<>();
-        ends.put(name, end);
+        ends.put(name, new CompletableFuture<>());
         MurmurationNode node = nodes.start(name, nodes.seedOption(), "-Dmurmuration.election-timeout=100ms");
         running.put(name, node);
         replicas.put(
@@ -110,10 +128,8 @@ final class EndlessQueryIT {
                         "counter",
                         StateMachine.startingFrom(0L)
                                 .on(Add.class, (sum, add, _) -> Applied.of(sum + add.amount(), sum + add.amount()))
-                                .answering(Endless.class, (_, _) -> {
-                                    occupied.add(name);
-                                    return end.join();
-                                })
+                                .answering(Endless.class, (_, _) -> hang(name))
+                                .answering(Sum.class, (sum, _) -> sum)
                                 .covering(Add.class))));
     }
 
