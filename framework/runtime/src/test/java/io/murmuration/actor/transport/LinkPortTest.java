@@ -209,14 +209,10 @@ class LinkPortTest {
         }
         go.countDown();
         assertThat(atB.receiveMessage()).isEqualTo(wire(0 + mebibyte));
-        // Some of them are lost, and what is sent afterwards arrives.
+        // Some of them are lost, and so is what follows until the buffer has drained.
         await().atMost(30, SECONDS).until(() -> {
             a.send(B, wire("later"));
-            Wire got = atB.receiveMessage();
-            while (((NodeRpc.Left) got.body()).name().length() > 100) {
-                got = atB.receiveMessage();
-            }
-            return got.equals(wire("later"));
+            return atB.receiveMessage().equals(wire("later"));
         });
     }
 
