@@ -27,15 +27,19 @@ final class NodeDependentTypes {
     /** The letters with which a {@code DateTimeFormatter} writes names, or counts weeks. */
     private static final Pattern LOCALIZED = Pattern.compile("MMM|LLL|QQQ|qqq|(?<!Z)ZZZZ(?!Z)|[GEecaBwWYzvO]");
 
+    private static final String CONVERT =
+            " If such values are already stored, convert them in a migration, and run check-release on a backup.";
+
     private NodeDependentTypes() {}
 
     /** Returns the problem and the remedy for a class, or for each of its properties. */
     static List<String> warningsFor(Class<?> type, ObjectMapper mapper) {
         if (type == TimeZone.class) {
-            return List.of("a stored TimeZone becomes GMT on a node whose JDK lacks that zone. Declare a ZoneId.");
+            return List.of(
+                    "a stored TimeZone becomes GMT on a node whose JDK lacks that zone. Prefer a ZoneId." + CONVERT);
         } else if (type == InetAddress.class || type == InetSocketAddress.class) {
             return List.of("the value of a stored " + type.getSimpleName()
-                    + " depends on the version of Jackson, and can depend on DNS. Declare a String.");
+                    + " depends on the version of Jackson, and can depend on DNS. Prefer a String." + CONVERT);
         } else if (InstanceFields.isJdk(type) || type.isArray() || type.isEnum()) {
             return List.of();
         }
