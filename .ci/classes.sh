@@ -68,6 +68,8 @@ misplaced_tests() {
     test_files | grep -vE "^($modules)/src/test/java/.*(Test|IT)\.java$" |
         sed 's#$#: Maven runs only the classes named *Test or *IT in src/test/java of a module.#'
     files_with_tag slow | where part_of '' | sed 's#$#: no part runs its slow tests. Add it to part_of in .ci/classes.sh.#'
+    test_files | where lane_of cpu | xargs grep -lE '^import .*\.(awaitility|testkit\.jvm)\.' |
+        sed 's#$#: it waits by the clock, and the lane "cpu" may get no processor for minutes. Remove that tag.#'
     git grep --untracked -nE '^ *@Tag\(' -- '*.java' |
         grep -vE '@Tag\("(extended|slow|pekko-internals)"\)|:@Tag\("(alone|cpu|parallel)"\)' |
         sed 's#$#: this tag is unknown, or belongs on the class.#'
