@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Random;
@@ -108,7 +109,7 @@ final class AccountsNode {
     /** Takes all free space of the volume at {@code tables}, unless that is too large to be one of a test. */
     private String fill() {
         byte[] block = new byte[4 << 10];
-        try (OutputStream out = Files.newOutputStream(ballast)) {
+        try (OutputStream out = Files.newOutputStream(ballast, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             for (int written = 0; written < 256 << 20; written += block.length) {
                 out.write(block);
             }

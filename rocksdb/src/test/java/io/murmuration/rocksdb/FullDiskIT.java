@@ -36,9 +36,13 @@ final class FullDiskIT {
 
                 assertThat(ask(full, "fill")).contains(FULL);
                 cluster.loadWhile(() -> !full.printed().contains("replica stops"));
-                await().atMost(LONG)
-                        .untilAsserted(() -> assertThat(ask(full, "problem"))
-                                .contains("stopped", "The table of entities cannot use the disk", FULL));
+                // Each stop deletes the replica's work files, which can leave enough room for it to catch up.
+                await().atMost(LONG).untilAsserted(() -> {
+                    assertThat(ask(full, "fill")).contains(FULL);
+                    cluster.loadBatch();
+                    assertThat(ask(full, "problem"))
+                            .contains("stopped", "The table of entities cannot use the disk", FULL);
+                });
                 for (int batch = 0; batch < 6; batch++) {
                     cluster.loadBatch();
                 }
