@@ -16,8 +16,6 @@ import java.util.function.Consumer;
  * <pre>{@code
  * Chaos.of(MyWorkload.class).nodes(3).lasting(Duration.ofMinutes(2)).run().requirePassed();
  * }</pre>
- *
- * @since 0.2.0
  */
 public final class Chaos {
     private final Class<? extends ChaosWorkload> workload;

@@ -2,11 +2,7 @@ package io.murmuration.chaos;
 
 import java.util.Locale;
 
-/**
- * The kinds of faults in a chaos run.
- *
- * @since 0.2.0
- */
+/** The kinds of faults in a chaos run. */
 public enum ChaosFault {
     /** Kills a minority with SIGKILL, and restarts it. */
     KILL,
@@ -30,41 +26,17 @@ public enum ChaosFault {
     WIPE,
     /** Requests a snapshot on every node. Selecting it also makes all nodes compact their logs every few seconds. */
     SNAPSHOT,
-    /**
-     * Cuts the link between two nodes, which both still reach the others.
-     *
-     * @since 0.4.0
-     */
+    /** Cuts the link between two nodes, which both still reach the others. */
     CUT_LINK,
-    /**
-     * Blocks one direction of the link between two nodes.
-     *
-     * @since 0.4.0
-     */
+    /** Blocks one direction of the link between two nodes. */
     ONE_WAY_LINK,
-    /**
-     * Limits the bandwidth between two nodes.
-     *
-     * @since 0.4.0
-     */
+    /** Limits the bandwidth between two nodes. */
     SLOW_LINK,
-    /**
-     * Delays every fsync of one node.
-     *
-     * @since 0.4.0
-     */
+    /** Delays every fsync of one node. */
     SLOW_DISK,
-    /**
-     * Kills a node as a power failure does, without closing its connections, and leaves it down.
-     *
-     * @since 0.4.0
-     */
+    /** Kills a node as a power failure does, without closing its connections, and leaves it down. */
     DEAD_NODE,
-    /**
-     * Lets all nodes run only for a small part of the time, as a CPU limit does.
-     *
-     * @since 0.4.0
-     */
+    /** Lets all nodes run only for a small part of the time, as a CPU limit does. */
     STARVE;
 
     /** Whether it lasts so long that the cluster must serve while it holds. */

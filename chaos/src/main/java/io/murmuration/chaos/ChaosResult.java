@@ -8,7 +8,6 @@ import java.nio.file.Path;
  * @param outcome whether the run passed
  * @param explanation what was checked, or what went wrong
  * @param report the HTML report; the nodes' logs are in the same directory
- * @since 0.2.0
  */
 public record ChaosResult(Outcome outcome, String explanation, Path report) {
     /** The ways in which a run ends. */

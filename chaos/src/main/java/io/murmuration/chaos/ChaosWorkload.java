@@ -10,8 +10,6 @@ import io.murmuration.testkit.sim.Workload;
  *
  * <p>The commands must keep the state small and bounded, and none may equal a command that a timer or an effect handler
  * produces.
- *
- * @since 0.2.0
  */
 public interface ChaosWorkload extends Workload {
     /**

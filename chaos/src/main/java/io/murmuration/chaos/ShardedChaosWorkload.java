@@ -11,7 +11,6 @@ import java.util.List;
  * <p>No command of the workload may equal one that a fold sends, and the folds must stop sending once the workload has.
  *
  * @param <S> the type of one shard's state
- * @since 0.3.0
  */
 public interface ShardedChaosWorkload<S> extends ChaosWorkload {
     /**

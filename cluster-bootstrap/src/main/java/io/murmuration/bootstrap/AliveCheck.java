@@ -16,8 +16,6 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * or a quarantine or an endless query requires this node to restart. In the last two cases the stage fails, because
  * only then does Pekko Management include the reason in its response. The check never fails for the lack of a leader,
  * since a restart does not help an election.
- *
- * @since 0.1.0
  */
 public final class AliveCheck implements Supplier<CompletionStage<Boolean>> {
     private final ActorSystem system;

@@ -29,8 +29,6 @@ import java.util.stream.Stream;
  * temporary directory, without the application's code, {@code application.conf} or environment variables.
  *
  * <p>Run it again when a jar or the JDK changes. A JVM ignores an archive of other jars.
- *
- * @since 0.6.0
  */
 public final class ClassArchive {
     private static final int MINUTES_MAX = 5;

@@ -16,8 +16,6 @@ import scala.concurrent.Future;
  * Serves Pekko Management's health checks for HEAD as well as GET. Pekko HTTP's {@code transparent-head-requests} would
  * do that too, but would also change every server of the application. Adds the cause to a failure of
  * {@link ReadyCheck}.
- *
- * @since 0.3.0
  */
 public final class HealthRoutes implements ManagementRouteProvider {
     private final ManagementRouteProvider checks;

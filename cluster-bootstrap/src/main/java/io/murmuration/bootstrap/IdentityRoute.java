@@ -14,8 +14,6 @@ import org.apache.pekko.management.javadsl.ManagementRouteProviderSettings;
 /**
  * Serves {@code GET /bootstrap/identity} on the management port: this node's name and its Artery address. Discovery
  * finds only management ports, and other nodes learn from this route which node is behind one.
- *
- * @since 0.2.0
  */
 public final class IdentityRoute implements ManagementRouteProvider {
     static final String PATH = "bootstrap/identity";

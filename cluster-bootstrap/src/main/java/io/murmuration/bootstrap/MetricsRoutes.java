@@ -33,11 +33,7 @@ import org.apache.pekko.management.javadsl.ManagementRouteProviderSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Serves the metrics of the node and its JVM in Prometheus' text format at {@code /metrics} on the management port.
- *
- * @since 0.2.0
- */
+/** Serves the metrics of the node and its JVM in Prometheus' text format at {@code /metrics} on the management port. */
 public final class MetricsRoutes implements ManagementRouteProvider {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsRoutes.class);
     private static final ContentType TEXT_FORMAT = ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");

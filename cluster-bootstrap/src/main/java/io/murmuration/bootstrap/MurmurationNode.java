@@ -43,8 +43,6 @@ import org.slf4j.LoggerFactory;
  * <p>With {@code pekko.jvm-shutdown-hooks = off} the node installs no shutdown hook and no exit deadline. The
  * application, for example a Spring context, then finishes its requests and calls {@link #close}. A node from
  * {@link #start(Config, Consumer)} also leaves it to the application to end the JVM after a failure.
- *
- * @since 0.1.0
  */
 public final class MurmurationNode implements AutoCloseable {
     /** The exit code when the node could not start, or its ActorSystem terminated unexpectedly. */
@@ -117,7 +115,6 @@ public final class MurmurationNode implements AutoCloseable {
      * @param onFailure receives the reason, which has been logged, and should have the process restarted
      * @return the running node
      * @throws NodeStartException as described for {@link #start(Config)}
-     * @since 0.3.0
      */
     public static MurmurationNode start(Config config, Consumer<String> onFailure) {
         return launch(config, Objects.requireNonNull(onFailure, "onFailure"));
@@ -199,7 +196,6 @@ public final class MurmurationNode implements AutoCloseable {
      * @param group the group
      * @param <S> the type of its state
      * @return the replica
-     * @since 0.2.0
      */
     public <S> Replica<S> create(Group<S> group) {
         return Murmuration.get(system).create(group);
@@ -230,7 +226,6 @@ public final class MurmurationNode implements AutoCloseable {
      *     has no handler
      * @throws IllegalStateException if this node has already started the service or has a client for it
      * @see Sharding#start
-     * @since 0.2.0
      */
     public ShardedService start(ShardedGroup<?> definition) {
         return Sharding.get(system).start(definition);
@@ -244,7 +239,6 @@ public final class MurmurationNode implements AutoCloseable {
      * @throws IllegalArgumentException if the settings are invalid or the machine's types cannot be encoded
      * @throws IllegalStateException if this node has already started the service or has a client for it
      * @see Sharding#client
-     * @since 0.2.0
      */
     public ShardedService client(ShardedGroup<?> definition) {
         return Sharding.get(system).client(definition);
@@ -271,8 +265,6 @@ public final class MurmurationNode implements AutoCloseable {
     /**
      * Calls {@link #stop} and blocks until the ActorSystem has terminated. Do not call it from an actor or a callback
      * of this node.
-     *
-     * @since 0.2.0
      */
     @Override
     public void close() {

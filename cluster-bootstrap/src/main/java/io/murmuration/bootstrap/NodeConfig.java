@@ -42,8 +42,6 @@ import org.slf4j.LoggerFactory;
  * first four sources sets them. With discovery, the settings of Pekko Cluster Bootstrap are derived instead of seed
  * nodes. A warning is logged for each environment variable that {@code application.conf} overrides. No source overrides
  * {@code MURMURATION_BOOTSTRAP=true}, which is set for the first start only.
- *
- * @since 0.1.0
  */
 public final class NodeConfig {
     private static final Logger LOG = LoggerFactory.getLogger(NodeConfig.class);
@@ -113,7 +111,6 @@ public final class NodeConfig {
      * @param settings override {@code application.conf}
      * @return the complete configuration
      * @throws NodeStartException if a value is missing or invalid; the message gives the remedy
-     * @since 0.3.0
      */
     public static Config from(Config settings) {
         return complete(
@@ -127,8 +124,6 @@ public final class NodeConfig {
     /**
      * {@return the key that each option's environment variable sets, by the variable's name} It omits
      * {@code MURMURATION_BOOTSTRAP}, whose value is not that of a key.
-     *
-     * @since 0.3.0
      */
     public static Map<String, String> variables() {
         return KEYS.keySet().stream().collect(Collectors.toUnmodifiableMap(NodeConfig::variable, KEYS::get));

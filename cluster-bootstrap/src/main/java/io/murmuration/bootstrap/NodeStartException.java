@@ -1,10 +1,6 @@
 package io.murmuration.bootstrap;
 
-/**
- * Thrown when a node cannot start. The message is meant for the operator: print it and exit with code 1.
- *
- * @since 0.1.0
- */
+/** Thrown when a node cannot start. The message is meant for the operator: print it and exit with code 1. */
 public final class NodeStartException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -28,8 +28,6 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * <p>A sharded service fails the check while it cannot serve on this node, but not because a replica is moving, a
  * halted replica is no longer assigned to this node, or its placement group lacks a quorum. A service that is not
  * created yet fails it only on a node that serves nothing else.
- *
- * @since 0.1.0
  */
 public final class ReadyCheck implements Supplier<CompletionStage<Boolean>> {
     static final String STRICT = "murmuration.bootstrap.strict-readiness";

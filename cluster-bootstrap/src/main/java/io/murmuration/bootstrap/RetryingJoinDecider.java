@@ -37,8 +37,6 @@ import scala.jdk.javaapi.FutureConverters;
  *   <li>If it need not wait for all contact points, it forms a cluster only with the votes of the required number.
  *       Unless the application has set that number, it is at least a majority of the nodes that discovery lists.
  * </ul>
- *
- * @since 0.2.0
  */
 public final class RetryingJoinDecider extends LowestAddressJoinDecider {
     /** Pekko Management's decider has the two internal methods by which this class recognizes its own node. */

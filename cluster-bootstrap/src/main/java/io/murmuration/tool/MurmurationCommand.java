@@ -54,11 +54,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/**
- * The {@code murmuration} command-line tool. It prints results to standard output and errors to standard error.
- *
- * @since 0.1.0
- */
+/** The {@code murmuration} command-line tool. It prints results to standard output and errors to standard error. */
 @Command(
         name = "murmuration",
         description = "Operates running Murmuration nodes, and inspects the data of stopped ones.",

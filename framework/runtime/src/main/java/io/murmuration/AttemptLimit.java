@@ -15,7 +15,6 @@ import java.util.function.BiFunction;
  * @param giveUp creates the command from the effect and the last error. If it throws, it is called again after the
  *     backoff
  * @param <E> the type of the effects
- * @since 0.3.0
  */
 public record AttemptLimit<E>(int attempts, BiFunction<? super E, String, ? extends Command<?>> giveUp) {
     /** Checks the number. */

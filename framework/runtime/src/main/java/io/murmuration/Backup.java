@@ -14,7 +14,6 @@ import org.apache.pekko.util.ByteString;
  * them within five minutes, while the replica runs, and before its fourth later backup. Thread-safe.
  *
  * @see ReplicaAdmin#backup
- * @since 0.2.0
  */
 public interface Backup {
     /** {@return the description of this backup} */

@@ -10,6 +10,5 @@ import java.time.Instant;
  * @param index the last log index that it includes
  * @param taken when it was taken, by the clock of the node that took it
  * @param bytes the size of the whole file
- * @since 0.2.0
  */
 public record BackupInfo(String group, String groupId, long index, Instant taken, long bytes) {}

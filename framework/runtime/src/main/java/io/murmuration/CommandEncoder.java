@@ -6,8 +6,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes commands ahead of {@link GroupClient#ask}, for code that queues or resubmits them. The caller may then reuse
  * a command's arrays and collections, as it may once {@code ask} has returned. Thread-safe.
- *
- * @since 0.2.0
  */
 public interface CommandEncoder {
     /**

@@ -5,8 +5,6 @@ package io.murmuration;
  *
  * <p>A declined membership change leaves the membership as it was. After a declined leadership transfer the leader
  * keeps leading, but a target that did not take over in time may still do so shortly afterwards.
- *
- * @since 0.1.0
  */
 public final class DeclinedException extends MurmurationException {
     private static final long serialVersionUID = 1L;

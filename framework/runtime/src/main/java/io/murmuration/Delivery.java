@@ -12,6 +12,5 @@ import java.util.UUID;
  * @param index the log index of the command that emitted it
  * @param time the log time of that command
  * @param attempt counts this leader's attempts, from 1; an earlier leader may have made others
- * @since 0.2.0
  */
 public record Delivery(UUID id, String key, long index, Instant time, int attempt) {}

@@ -10,7 +10,6 @@ import java.util.List;
  * @param backoffMin the pause after an effect's first failure; it doubles with each further one
  * @param backoffMax the longest pause
  * @param concurrency the maximum number of attempts in progress; retries use at most half of them
- * @since 0.2.0
  */
 public record DeliverySettings(Duration timeout, Duration backoffMin, Duration backoffMax, int concurrency) {
     /** A timeout of 30 s, a backoff from 100 ms to 30 s, and 256 concurrent attempts. */

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletionStage;
  * concurrently for different keys.
  *
  * @param <E> the type of the effects
- * @since 0.2.0
  */
 @FunctionalInterface
 public interface EffectHandler<E> {
@@ -29,7 +28,6 @@ public interface EffectHandler<E> {
      * Returns when effects are given up. {@link Group#handling(Class, EffectHandler, AttemptLimit)} sets it.
      *
      * @return empty if they are retried without limit
-     * @since 0.3.0
      */
     default Optional<AttemptLimit<E>> attemptLimit() {
         return Optional.empty();

@@ -11,7 +11,6 @@ import java.util.stream.Collectors;
  * @param node the node that made the diagnosis
  * @param summary a sentence that gives the leader, the term and this node's progress
  * @param findings the problems, most severe first; empty if the group is healthy
- * @since 0.1.0
  */
 @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency
 public record Explanation(String group, String node, String summary, List<Finding> findings) {
@@ -24,7 +23,6 @@ public record Explanation(String group, String node, String summary, List<Findin
      * Returns whether this node found the group healthy.
      *
      * @return true if there are no findings
-     * @since 0.3.0
      */
     @JsonIgnore
     public boolean isHealthy() {
@@ -36,7 +34,6 @@ public record Explanation(String group, String node, String summary, List<Findin
      * instead of {@link #isHealthy} to decide whether a rolling restart may continue.
      *
      * @return true if no finding {@linkplain Finding.Kind#affectsReplication affects replication}
-     * @since 0.2.0
      */
     public boolean replicatesWell() {
         return findings.stream().noneMatch(finding -> finding.kind().affectsReplication());
@@ -46,7 +43,6 @@ public record Explanation(String group, String node, String summary, List<Findin
      * Formats the findings for an operator.
      *
      * @return one line per finding, or a line with the summary if there are none
-     * @since 0.3.0
      */
     public String describe() {
         return isHealthy()

@@ -12,7 +12,6 @@ import org.apache.pekko.stream.javadsl.Source;
  * through failovers and moves, and fail with a {@link FeedException} instead of skipping an event. Thread-safe.
  *
  * @param <E> the type of the events
- * @since 0.4.0
  */
 public interface Feed<E> {
     /** The offset before the first event that was ever published. It fails once that has been dropped. */
@@ -68,7 +67,6 @@ public interface Feed<E> {
      * An element of {@link #stateAndEvents}.
      *
      * @param <E> the type of the events
-     * @since 0.4.0
      */
     sealed interface Item<E> {}
 
@@ -81,7 +79,6 @@ public interface Feed<E> {
      * @param time the {@linkplain io.murmuration.machine.Meta#time time} of its fold
      * @param value what the fold has published
      * @param <E> the type of the events
-     * @since 0.4.0
      */
     record Event<E>(int shard, String offset, String key, Instant time, E value) implements Item<E> {}
 
@@ -95,7 +92,6 @@ public interface Feed<E> {
      * @param row the key of a row; otherwise empty
      * @param value the entity, row or state
      * @param <E> the type of the events
-     * @since 0.4.0
      */
     record State<E>(int shard, String kind, String key, String table, String row, Object value) implements Item<E> {}
 
@@ -105,7 +101,6 @@ public interface Feed<E> {
      * @param shard its shard
      * @param offset resumes the stream with the first event that the state does not reflect
      * @param <E> the type of the events
-     * @since 0.4.0
      */
     record StateEnd<E>(int shard, String offset) implements Item<E> {}
 }

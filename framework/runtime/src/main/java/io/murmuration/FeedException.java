@@ -1,18 +1,10 @@
 package io.murmuration;
 
-/**
- * Ends a stream of a {@link Feed} that cannot continue without a gap.
- *
- * @since 0.4.0
- */
+/** Ends a stream of a {@link Feed} that cannot continue without a gap. */
 public final class FeedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /**
-     * Why the stream has ended.
-     *
-     * @since 0.4.0
-     */
+    /** Why the stream has ended. */
     public enum Reason {
         /** The retention has dropped events after the offset. */
         TRIMMED,

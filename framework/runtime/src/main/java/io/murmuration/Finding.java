@@ -8,14 +8,9 @@ import org.jspecify.annotations.Nullable;
  * @param kind the category of the problem
  * @param about the node that the problem concerns, or null if it concerns the group or the reporting node
  * @param sentence the problem, the relevant values and the remedy
- * @since 0.1.0
  */
 public record Finding(Kind kind, @Nullable String about, String sentence) {
-    /**
-     * {@return the node that the problem concerns, or null if it concerns the group or the reporting node}
-     *
-     * @since 0.3.0
-     */
+    /** {@return the node that the problem concerns, or null if it concerns the group or the reporting node} */
     public @Nullable String node() {
         return about;
     }
@@ -31,11 +26,7 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
         return about;
     }
 
-    /**
-     * {@return the problem, the relevant values and the remedy}
-     *
-     * @since 0.3.0
-     */
+    /** {@return the problem, the relevant values and the remedy} */
     public String message() {
         return sentence;
     }
@@ -75,201 +66,87 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
         MEMBERS_CHANGING,
         /** A leadership transfer is in progress. */
         HANDING_OVER,
-        /**
-         * This node's last snapshot failed, so its log is not being compacted.
-         *
-         * @since 0.2.0
-         */
+        /** This node's last snapshot failed, so its log is not being compacted. */
         SNAPSHOT_FAILED,
-        /**
-         * Members have conflicting histories. They serve no requests until an operator chooses one.
-         *
-         * @since 0.2.0
-         */
+        /** Members have conflicting histories. They serve no requests until an operator chooses one. */
         FORKED,
-        /**
-         * A node belongs to a different group with the same name.
-         *
-         * @since 0.2.0
-         */
+        /** A node belongs to a different group with the same name. */
         OTHER_GROUP,
-        /**
-         * A member's election timeout or lease setting differs from the leader's.
-         *
-         * @since 0.2.0
-         */
+        /** A member's election timeout or lease setting differs from the leader's. */
         SETTINGS_DIFFER,
-        /**
-         * Commands that emit effects are being refused, because too many effects await delivery.
-         *
-         * @since 0.2.0
-         */
+        /** Commands that emit effects are being refused, because too many effects await delivery. */
         BACKLOG_FULL,
-        /**
-         * The last attempt to deliver an effect failed. Only the leader reports this.
-         *
-         * @since 0.2.0
-         */
+        /** The last attempt to deliver an effect failed. Only the leader reports this. */
         EFFECT_FAILING,
-        /**
-         * The oldest effect is not being delivered.
-         *
-         * @since 0.2.0
-         */
+        /** The oldest effect is not being delivered. */
         EFFECTS_DELAYED,
         /**
          * Timers are firing late, because the group is slow or they wait for memory or an index. Only the leader
          * reports a slow group, but any replica reports what its timers wait for.
-         *
-         * @since 0.2.0
          */
         TIMERS_OVERDUE,
-        /**
-         * The state machine uses something that the group cannot activate until all members allow it.
-         *
-         * @since 0.2.0
-         */
+        /** The state machine uses something that the group cannot activate until all members allow it. */
         UPGRADE_PENDING,
-        /**
-         * This node's release cannot read a pending timer, a pending effect, or a retained reply or event.
-         *
-         * @since 0.3.0
-         */
+        /** This node's release cannot read a pending timer, a pending effect, or a retained reply or event. */
         UNREADABLE_VALUES,
-        /**
-         * Timers wait for an operator, because a leader could not read or apply their commands.
-         *
-         * @since 0.3.0
-         */
+        /** Timers wait for an operator, because a leader could not read or apply their commands. */
         TIMERS_SET_ASIDE,
-        /**
-         * This node's release cannot decode stored entities, so it must not be deployed on further nodes.
-         *
-         * @since 0.4.0
-         */
+        /** This node's release cannot decode stored entities, so it must not be deployed on further nodes. */
         UNREADABLE_ENTITIES,
-        /**
-         * This node gets too little CPU time, because it is throttled, its machine is busy, or it collects garbage.
-         *
-         * @since 0.4.0
-         */
+        /** This node gets too little CPU time, because it is throttled, its machine is busy, or it collects garbage. */
         CPU_STARVED,
-        /**
-         * Idempotency keys have reached their size, so the oldest are dropped early or new ones are refused.
-         *
-         * @since 0.4.0
-         */
+        /** Idempotency keys have reached their size, so the oldest are dropped early or new ones are refused. */
         KEYS_FULL,
-        /**
-         * A part of this node's memory budget is used up, so it refuses requests, or commands that add data.
-         *
-         * @since 0.4.0
-         */
+        /** A part of this node's memory budget is used up, so it refuses requests, or commands that add data. */
         MEMORY_FULL,
-        /**
-         * A projection of the feed cannot reach its target, cannot process an event, or runs on no node.
-         *
-         * @since 0.4.0
-         */
+        /** A projection of the feed cannot reach its target, cannot process an event, or runs on no node. */
         PROJECTION_FAILING,
-        /**
-         * A projection is behind by more than half of the feed's retention.
-         *
-         * @since 0.4.0
-         */
+        /** A projection is behind by more than half of the feed's retention. */
         PROJECTION_LAGGING,
-        /**
-         * This node's release cannot use the stored data, so its replica does not serve. The data is intact.
-         *
-         * @since 0.5.0
-         */
+        /** This node's release cannot use the stored data, so its replica does not serve. The data is intact. */
         INCOMPATIBLE_RELEASE,
-        /**
-         * This replica's state or results differ from other members', and it keeps serving.
-         *
-         * @since 0.5.0
-         */
+        /** This replica's state or results differ from other members', and it keeps serving. */
         DIVERGED,
-        /**
-         * A replay could not be compared in full with the original results, because types have changed.
-         *
-         * @since 0.5.0
-         */
+        /** A replay could not be compared in full with the original results, because types have changed. */
         REPLAY_UNCHECKED,
-        /**
-         * An index does not match its rows, so it cannot be read until it is rebuilt.
-         *
-         * @since 0.5.0
-         */
+        /** An index does not match its rows, so it cannot be read until it is rebuilt. */
         INDEX_INVALID,
-        /**
-         * The build of an index waits at a row that it cannot index.
-         *
-         * @since 0.5.0
-         */
+        /** The build of an index waits at a row that it cannot index. */
         INDEX_BLOCKED,
-        /**
-         * The group keeps data of a table or kind that this node's release does not declare.
-         *
-         * @since 0.5.0
-         */
+        /** The group keeps data of a table or kind that this node's release does not declare. */
         UNDECLARED_DATA,
-        /**
-         * The command of a machine version has failed, so the group refuses all others until a release corrects it.
-         *
-         * @since 0.5.0
-         */
+        /** The command of a machine version has failed, so the group refuses all others until a release corrects it. */
         UPGRADE_FAILED,
-        /**
-         * This node's data volume will soon have no room for more data.
-         *
-         * @since 0.5.0
-         */
+        /** This node's data volume will soon have no room for more data. */
         DISK_LOW,
         /**
          * This node's data volume has only its reserve left. Without a quorum that has room, the group refuses growth.
-         *
-         * @since 0.5.0
          */
         DISK_FULL,
         /**
          * Timers, effects or projections wait until an operator runs {@code murmuration release}, or removes them from
          * the setting {@code murmuration.hold}.
-         *
-         * @since 0.5.0
          */
         HELD,
-        /**
-         * A member cannot catch up at the current load, so it stays behind. Only the leader reports this.
-         *
-         * @since 0.6.0
-         */
+        /** A member cannot catch up at the current load, so it stays behind. Only the leader reports this. */
         MEMBER_TOO_SLOW,
         /**
          * A restored group has not repeated effects that were undone, so their receivers may have what the state lacks.
-         *
-         * @since 0.6.0
          */
         EFFECTS_NOT_REPEATED,
         /**
          * A leader's clock was ahead, so {@link io.murmuration.machine.Meta#time} stalls, or this node's clock differs
          * from the time of its group.
-         *
-         * @since 0.6.0
          */
         CLOCK_WAS_AHEAD,
         /**
          * Some timers with a wall-clock time wait for an operator, because they are so late that the clock may be
          * wrong. Only the leader reports this.
-         *
-         * @since 0.6.0
          */
         TIMERS_TOO_LATE,
         /**
          * A service that has started on one node still depends on that node's disk: it has shards with a single
          * replica, or that node could create it again after losing the disk. Its placement group reports this.
-         *
-         * @since 0.6.0
          */
         NO_REDUNDANCY;
 
@@ -285,7 +162,6 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *     {@link #INDEX_BLOCKED}, {@link #DISK_LOW}, {@link #DISK_FULL}, {@link #HELD}, {@link #UNDECLARED_DATA},
          *     {@link #TIMERS_SET_ASIDE}, {@link #TIMERS_TOO_LATE}, {@link #CLOCK_WAS_AHEAD}, {@link #NO_REDUNDANCY},
          *     {@link #EFFECTS_NOT_REPEATED} and {@link #MEMBER_TOO_SLOW}, which accompanies {@link #MEMBER_BEHIND}
-         * @since 0.2.0
          */
         public boolean affectsReplication() {
             return switch (this) {

@@ -17,7 +17,6 @@ import java.util.regex.Pattern;
  * @param handlers the effect handlers, by the type that each accepts (since 0.2.0)
  * @param delivery the timeout, backoff and concurrency of effects (since 0.2.0)
  * @param <S> the type of the state
- * @since 0.1.0
  */
 public record Group<S>(
         String name, StateMachine<S> machine, Map<Class<?>, EffectHandler<?>> handlers, DeliverySettings delivery) {
@@ -27,7 +26,6 @@ public record Group<S>(
      * Validates the name.
      *
      * @throws IllegalArgumentException if the name is invalid
-     * @since 0.2.0
      */
     public Group {
         Objects.requireNonNull(machine);
@@ -75,7 +73,6 @@ public record Group<S>(
      * @return a copy of this group with the handler
      * @throws IllegalArgumentException if the state machine declares no such effect, or one of them has a handler
      *     already
-     * @since 0.2.0
      */
     public <E> Group<S> handling(Class<E> type, EffectHandler<? super E> handler) {
         List<Class<?>> effects = machine.options().effects().stream()
@@ -104,7 +101,6 @@ public record Group<S>(
      * @param limit the number of attempts, and the command that then tells the fold
      * @param <E> the type of the effects
      * @return a copy of this group with the handler
-     * @since 0.3.0
      */
     public <E> Group<S> handling(Class<E> type, EffectHandler<? super E> handler, AttemptLimit<E> limit) {
         return handling(type, limit.on(handler));
@@ -115,7 +111,6 @@ public record Group<S>(
      *
      * @param settings the timeout, backoff and concurrency
      * @return a copy of this group with the settings
-     * @since 0.2.0
      */
     public Group<S> delivering(DeliverySettings settings) {
         return new Group<>(name, machine, handlers, settings);

@@ -6,8 +6,6 @@ import java.util.concurrent.CompletionStage;
 /**
  * Sends admin requests to a group's leader, from a {@link Replica}, a {@link RemoteClient} or a sharded service.
  * Thread-safe.
- *
- * @since 0.3.0
  */
 public interface GroupAdmin {
     /** {@return the API for adding, removing and replacing members} */
@@ -32,7 +30,6 @@ public interface GroupAdmin {
      * @param timeout how long to wait; must be positive
      * @return what can still hold such data, once every member is done. Fails with a {@link DeclinedException} that
      *     names the members that have failed or are not done in time, and also below feature level 6
-     * @since 0.4.0
      */
     default CompletionStage<PurgeResult> purge(Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot purge.");

@@ -9,6 +9,5 @@ import org.jspecify.annotations.Nullable;
  * @param term the highest term for which this node has learned of a leader, or that there is none
  * @param leader the leader of that term, or null if this node knows of none
  * @param members the current configuration
- * @since 0.1.0
  */
 public record GroupChange(long term, @Nullable String leader, MembersView members) {}

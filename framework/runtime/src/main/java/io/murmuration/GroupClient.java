@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The returned stages complete on Murmuration's threads, so callbacks attached without an {@code Async} method
  * should be fast. A callback that blocks delays the completion of other stages, but does not stall the group.
- *
- * @since 0.1.0
  */
 public interface GroupClient {
     /**
@@ -34,7 +32,6 @@ public interface GroupClient {
      *
      * @param type the class of the command or query
      * @return false if every request of this class would fail with {@link NotAppliedException.Unsupported}
-     * @since 0.3.0
      */
     default boolean supports(Class<?> type) {
         return true;
@@ -47,7 +44,6 @@ public interface GroupClient {
      * @return a stage that fails with an {@link IllegalStateException} if the group is stopped on this node first, or
      *     cannot serve because the deployed release cannot use its stored data. It also fails while a restored service
      *     of this name has not been started
-     * @since 0.3.0
      */
     default CompletionStage<Void> ready() {
         throw new UnsupportedOperationException(getClass().getName() + " cannot tell when it is ready.");
@@ -89,7 +85,6 @@ public interface GroupClient {
      *     with another key. Otherwise fails like {@link #ask(Command)}. Except for a
      *     {@link NotAppliedException.Rejected}, a failure says nothing about earlier calls with this key
      * @throws IllegalArgumentException if the key is invalid
-     * @since 0.2.0
      */
     default <R> CompletionStage<R> ask(String key, Command<R> command) {
         throw new UnsupportedOperationException(getClass().getName() + " does not support idempotency keys.");
@@ -103,7 +98,6 @@ public interface GroupClient {
      * @param timeout how long to keep trying; must be positive
      * @param <R> the type of the reply
      * @return the first reply; fails as described for {@link #ask(String, Command)}
-     * @since 0.2.0
      */
     default <R> CompletionStage<R> ask(String key, Command<R> command, Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " does not support idempotency keys.");
@@ -153,7 +147,6 @@ public interface GroupClient {
      *     {@link java.util.concurrent.TimeoutException} if there was none, with {@link NotAppliedException.NoLeader} if
      *     the query was not answered even once, with {@link NotAppliedException.Overloaded} at a limit of
      *     {@code murmuration.waiters}, with the exception that the condition threw, or like {@link #query(Query)}
-     * @since 0.3.0
      */
     default <R> CompletableFuture<R> await(Query<R> query, Predicate<? super R> condition, Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot wait for a query.");
@@ -168,7 +161,6 @@ public interface GroupClient {
      * @param timeout how long to wait; must be positive
      * @param <R> the type of the answer
      * @return the first answer that was seen to have another version; fails as described for {@link #await}
-     * @since 0.3.0
      */
     default <R> CompletableFuture<Versioned<R>> awaitChange(
             Query<R> query, @Nullable String version, Duration timeout) {

@@ -42,7 +42,6 @@ import java.util.OptionalInt;
  * @param foundsOnce whether this process was started to bootstrap its groups, and refuses those that it already has
  *     (since 0.2.0)
  * @param keptHistories the tokens that allow halted replicas to run again (since 0.2.0)
- * @since 0.1.0
  */
 public record GroupSettings(
         String node,
@@ -83,7 +82,6 @@ public record GroupSettings(
      * Validates the settings.
      *
      * @throws IllegalArgumentException if a value is out of range
-     * @since 0.2.0
      */
     public GroupSettings {
         Objects.requireNonNull(journalPlugin);
@@ -234,11 +232,7 @@ public record GroupSettings(
                         + " to at least " + (FRAME_BYTES_MIN >> 10) + " KiB on all nodes (the default is 256 KiB).");
     }
 
-    /**
-     * {@return the names of the initial members}
-     *
-     * @since 0.3.0
-     */
+    /** {@return the names of the initial members} */
     public List<String> initialMembers() {
         return founders;
     }
@@ -254,11 +248,7 @@ public record GroupSettings(
         return founders;
     }
 
-    /**
-     * {@return whether this node may bootstrap the group}
-     *
-     * @since 0.3.0
-     */
+    /** {@return whether this node may bootstrap the group} */
     public boolean mayBootstrap() {
         return mayFound;
     }
@@ -274,11 +264,7 @@ public record GroupSettings(
         return mayFound;
     }
 
-    /**
-     * {@return whether this process was started to bootstrap its groups, and refuses those that it already has}
-     *
-     * @since 0.3.0
-     */
+    /** {@return whether this process was started to bootstrap its groups, and refuses those that it already has} */
     public boolean bootstrapsOnce() {
         return foundsOnce;
     }

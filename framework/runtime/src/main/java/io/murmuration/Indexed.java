@@ -7,6 +7,5 @@ package io.murmuration;
  * @param index the index of the last applied entry
  * @param value the value that was read
  * @param <T> the type of the value
- * @since 0.1.0
  */
 public record Indexed<T>(long index, T value) {}

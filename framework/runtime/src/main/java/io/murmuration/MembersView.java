@@ -12,7 +12,6 @@ import java.util.List;
  *     majority of them is also required. Otherwise empty
  * @param learners the members that receive the log but do not vote, usually while they catch up to become voters;
  *     sorted
- * @since 0.1.0
  */
 public record MembersView(List<String> voters, List<String> outgoing, List<String> learners) {
     /** Copies the lists. */

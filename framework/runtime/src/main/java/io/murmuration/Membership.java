@@ -28,15 +28,9 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>All methods throw an {@link IllegalArgumentException} if no node is given, a name is blank, or the timeout is not
  * positive.
- *
- * @since 0.1.0
  */
 public interface Membership {
-    /**
-     * The default timeout of a membership change. It is long because a learner may have to fetch a large state.
-     *
-     * @since 0.3.0
-     */
+    /** The default timeout of a membership change. It is long because a learner may have to fetch a large state. */
     Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
     /**

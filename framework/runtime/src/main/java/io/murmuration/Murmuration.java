@@ -25,8 +25,6 @@ import org.apache.pekko.actor.typed.ExtensionId;
  * <pre>{@code
  * Replica<Long> counter = Murmuration.get(system).start(Group.of("counter", Counter.machine()));
  * }</pre>
- *
- * @since 0.1.0
  */
 public final class Murmuration implements Extension {
     private final NodeRuntime node;
@@ -52,7 +50,6 @@ public final class Murmuration implements Extension {
      *
      * @param system any typed ActorSystem
      * @return empty unless {@link #get} has been called for it
-     * @since 0.3.0
      */
     public static Optional<Murmuration> find(ActorSystem<?> system) {
         return system.hasExtension(Id.INSTANCE) ? Optional.of(get(system)) : Optional.empty();
@@ -68,7 +65,6 @@ public final class Murmuration implements Extension {
      * @param group the group
      * @return a thread-safe codec
      * @throws IllegalArgumentException if a type cannot be encoded; the message names the component and the remedy
-     * @since 0.2.0
      */
     public static Codec codec(ActorSystem<?> system, Group<?> group) {
         return GroupCodec.forGroup(system, group);
@@ -102,7 +98,6 @@ public final class Murmuration implements Extension {
      * @return the replica
      * @throws IllegalArgumentException as described for {@link #start}
      * @throws IllegalStateException as described for {@link #start}
-     * @since 0.2.0
      */
     public <S> Replica<S> create(Group<S> group) {
         return host.start(group, true, null);
@@ -157,7 +152,6 @@ public final class Murmuration implements Extension {
      * @throws IllegalArgumentException if the settings are invalid or the types cannot be encoded
      * @throws IllegalStateException if this node has a replica or another kind of client of the group, or is shutting
      *     down
-     * @since 0.2.0
      */
     public RemoteClient client(Group<?> group, Supplier<Collection<String>> contacts) {
         return host.client(group, contacts);
@@ -194,7 +188,6 @@ public final class Murmuration implements Extension {
      *
      * @param group the group's name
      * @return the replica, or empty if there is none or it has been stopped
-     * @since 0.2.0
      */
     public Optional<Replica<?>> replica(String group) {
         return Optional.ofNullable(host.replica(group));
@@ -232,7 +225,6 @@ public final class Murmuration implements Extension {
      * off}, or if the registry is already bound.
      *
      * @return the binder, which Spring Boot applies to its registry if it is a bean
-     * @since 0.2.0
      */
     public MeterBinder metrics() {
         return node.metrics()::bindTo;
@@ -244,26 +236,17 @@ public final class Murmuration implements Extension {
      * {@code murmuration.call}, and contain no contents of a request, reply or exception.
      *
      * @param registry replaces the previous one; {@code ObservationRegistry.NOOP}, the default, observes nothing
-     * @since 0.3.0
      */
     public void observeWith(ObservationRegistry registry) {
         node.observers().use(registry);
     }
 
-    /**
-     * {@return the registry that was last passed to {@link #observeWith}, or {@code ObservationRegistry.NOOP}}
-     *
-     * @since 0.3.0
-     */
+    /** {@return the registry that was last passed to {@link #observeWith}, or {@code ObservationRegistry.NOOP}} */
     public ObservationRegistry observationRegistry() {
         return node.observers().registry();
     }
 
-    /**
-     * {@return the interface for code that places groups on nodes itself, or erases replicas}
-     *
-     * @since 0.3.0
-     */
+    /** {@return the interface for code that places groups on nodes itself, or erases replicas} */
     public GroupHost host() {
         return host;
     }

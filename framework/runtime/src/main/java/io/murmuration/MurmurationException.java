@@ -5,8 +5,6 @@ package io.murmuration;
  * {@link NotAppliedException} the command had no effect, and after an {@link OutcomeUnknownException} it may have taken
  * effect. A {@link DeclinedException} is the leader's refusal of an admin request. A {@link WatchException} ends a
  * stream and implies nothing about any command.
- *
- * @since 0.1.0
  */
 public abstract sealed class MurmurationException extends RuntimeException
         permits NotAppliedException, OutcomeUnknownException, DeclinedException, WatchException {

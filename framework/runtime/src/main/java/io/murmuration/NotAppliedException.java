@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The command had no effect and never will, so it is safe to send it again. Either it never left this node, or every
  * copy was refused before it was appended to the log, or the fold rejected it. The subclass gives the cause.
- *
- * @since 0.1.0
  */
 public abstract sealed class NotAppliedException extends MurmurationException {
     private static final long serialVersionUID = 1L;
@@ -120,7 +118,6 @@ public abstract sealed class NotAppliedException extends MurmurationException {
          * @param reason the reason that the fold gave
          * @param index the log index of the command
          * @param value the value that the fold gave, or null
-         * @since 0.2.0
          */
         public Rejected(String reason, long index, @Nullable Object value) {
             super("The command was rejected at index " + index + ": " + reason);
@@ -144,7 +141,6 @@ public abstract sealed class NotAppliedException extends MurmurationException {
          *
          * @return true for {@link FoldThrew}, {@link KeyReused}, and an invalid key of the entity or of one that the
          *     fold sends a command to; false if the fold has returned a rejection
-         * @since 0.5.0
          */
         public boolean refused() {
             return this instanceof FoldThrew || this instanceof KeyReused || InvalidKeys.isReason(reason);
@@ -165,7 +161,6 @@ public abstract sealed class NotAppliedException extends MurmurationException {
          * @param type the expected type
          * @param <E> that type
          * @return the value; empty if the rejection has none of this type, or it could not be encoded or decoded
-         * @since 0.2.0
          */
         public <E> Optional<E> value(Class<E> type) {
             return Optional.ofNullable(value).filter(type::isInstance).map(type::cast);
@@ -176,8 +171,6 @@ public abstract sealed class NotAppliedException extends MurmurationException {
      * The command's fold threw, and the state machine consists of entities or
      * {@linkplain io.murmuration.machine.StateMachine.Builder#rejectingOnException rejects such commands}. Nothing has
      * changed. The reason names the exception, and the leader logs its stack trace.
-     *
-     * @since 0.2.0
      */
     public static final class FoldThrew extends Rejected {
         private static final long serialVersionUID = 1L;
@@ -196,8 +189,6 @@ public abstract sealed class NotAppliedException extends MurmurationException {
     /**
      * The idempotency key was already used, for a command that does not match this one. After a release that has
      * changed the command's fields, that may have been the same request, so another key could apply it twice.
-     *
-     * @since 0.2.0
      */
     public static final class KeyReused extends Rejected {
         private static final long serialVersionUID = 1L;

@@ -7,8 +7,6 @@ package io.murmuration;
  * <p>If it was sent with an {@linkplain GroupClient#ask(String, io.murmuration.machine.Command) idempotency key}, send
  * it again with the same key. Without one, sending it again can apply it twice. You can also read the state to look for
  * the command's effect, but an effect that is missing may still appear later.
- *
- * @since 0.1.0
  */
 public sealed class OutcomeUnknownException extends MurmurationException {
     private static final long serialVersionUID = 1L;

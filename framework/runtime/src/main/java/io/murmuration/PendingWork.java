@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Lists show this node's replica and need no quorum. Changes go through the log, need feature level 5, and take
  * effect at most once for each call. They fail like a command, or with {@link DeclinedException} if there is nothing to
  * change.
- *
- * @since 0.3.0
  */
 public interface PendingWork {
     /** The largest page. */
@@ -91,7 +89,6 @@ public interface PendingWork {
      * @param index the index as {@link Replica#explain} names it, such as {@code orders.status}
      * @param timeout how long to wait
      * @return a stage that completes when the request is applied, which is before the build ends
-     * @since 0.5.0
      */
     default CompletionStage<Void> rebuildIndex(String index, Duration timeout) {
         throw new UnsupportedOperationException("This implementation cannot rebuild an index.");
@@ -105,7 +102,6 @@ public interface PendingWork {
      * @param items the items
      * @param next the position of the next page, or null if this is the last
      * @param <T> the type of the items
-     * @since 0.3.0
      */
     record Page<T>(
             long index, int total, List<T> items, @Nullable String next) {
@@ -115,11 +111,7 @@ public interface PendingWork {
         }
     }
 
-    /**
-     * What a timer waits for.
-     *
-     * @since 0.3.0
-     */
+    /** What a timer waits for. */
     enum TimerState {
         /** Its due time. */
         SCHEDULED,
@@ -141,7 +133,6 @@ public interface PendingWork {
      * @param waitsFor the key of the effect for which it is parked, a hash of it, or another cause such as
      *     {@code //awaiting/memory}; otherwise null
      * @param error why this node cannot read its command, or else why it was set aside; otherwise null
-     * @since 0.3.0
      */
     record Timer(
             String id,
@@ -163,7 +154,6 @@ public interface PendingWork {
      * @param ahead the number of effects of its key that are delivered before it
      * @param attempts this leader's attempts if the last one has failed; otherwise 0
      * @param error why this node cannot read it, or else why the last attempt has failed; otherwise null
-     * @since 0.3.0
      */
     record Effect(
             UUID id,

@@ -11,7 +11,6 @@ import java.util.Map;
  * @param nodes the nodes whose disks were purged
  * @param holders what can still hold deleted data, with a sentence for the operator. It always has {@code backups}, and
  *     may have {@code events}, {@code keys}, {@code replies}, {@code pending}, {@code plugins} and {@code nodes}
- * @since 0.4.0
  */
 public record PurgeResult(List<String> nodes, Map<String, String> holders) {
     /** Copies the collections. */

@@ -7,15 +7,9 @@ import java.util.concurrent.CompletionStage;
 /**
  * A client on a node without a replica, which can also send admin requests. Get one from
  * {@link Murmuration#client(Group, java.util.function.Supplier)}. Thread-safe.
- *
- * @since 0.2.0
  */
 public interface RemoteClient extends GroupClient {
-    /**
-     * {@return the API for members and leadership}
-     *
-     * @since 0.3.0
-     */
+    /** {@return the API for members and leadership} */
     default GroupAdmin admin() {
         throw new UnsupportedOperationException(getClass().getName() + " has no admin API.");
     }

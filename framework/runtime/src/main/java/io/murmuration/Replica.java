@@ -15,7 +15,6 @@ import org.apache.pekko.stream.javadsl.Source;
  * should be fast. A callback that blocks delays the completion of other stages, but does not stall the group.
  *
  * @param <S> the type of the state
- * @since 0.1.0
  */
 public interface Replica<S> extends GroupClient {
     /**
@@ -117,7 +116,6 @@ public interface Replica<S> extends GroupClient {
      * use a command, a timer or an effect.
      *
      * @return true on the leader; false on other members, and while the replica is stopped, halted or restarting
-     * @since 0.2.0
      */
     default boolean isLeader() {
         throw new UnsupportedOperationException(getClass().getName() + " cannot tell whether it leads.");
@@ -140,11 +138,7 @@ public interface Replica<S> extends GroupClient {
      */
     CompletionStage<Explanation> explain();
 
-    /**
-     * {@return the API for members, leadership, snapshots, backups and repairs}
-     *
-     * @since 0.3.0
-     */
+    /** {@return the API for members, leadership, snapshots, backups and repairs} */
     default ReplicaAdmin admin() {
         throw new UnsupportedOperationException(getClass().getName() + " has no admin API.");
     }

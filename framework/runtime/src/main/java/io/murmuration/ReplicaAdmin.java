@@ -4,11 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Adds the admin requests that need a replica on this node. Get it from {@link Replica#admin}. Thread-safe.
- *
- * @since 0.3.0
- */
+/** Adds the admin requests that need a replica on this node. Get it from {@link Replica#admin}. Thread-safe. */
 public interface ReplicaAdmin extends GroupAdmin {
     /**
      * Requests a snapshot of this node's state, for example before a planned restart. The state is captured between two

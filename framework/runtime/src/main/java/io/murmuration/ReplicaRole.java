@@ -5,11 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/**
- * What a replica is doing: its Raft role, or why it is not participating. Later releases may add constants.
- *
- * @since 0.3.0
- */
+/** What a replica is doing: its Raft role, or why it is not participating. Later releases may add constants. */
 public enum ReplicaRole {
     /** Was elected by a majority. */
     LEADER,

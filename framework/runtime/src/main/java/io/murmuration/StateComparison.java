@@ -15,7 +15,6 @@ import java.util.TreeMap;
  * @param index the log index at which the states were hashed
  * @param hashes the hash of each member that answered, in hexadecimal, by node name
  * @param unanswered why each other member has no hash, by node name
- * @since 0.2.0
  */
 public record StateComparison(String group, long index, Map<String, String> hashes, Map<String, String> unanswered) {
     /** Copies and sorts the maps. */

@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * @param timers the number of pending timers at {@code applied} (since 0.2.0)
  * @param effects the number of undelivered effects at {@code applied} (since 0.2.0)
  * @param idempotencyKeys the number of retained idempotency keys at {@code applied} (since 0.2.0)
- * @since 0.1.0
  */
 public record Status(
         String group,
@@ -59,11 +58,7 @@ public record Status(
         int timers,
         int effects,
         int idempotencyKeys) {
-    /**
-     * Copies the collections.
-     *
-     * @since 0.2.0
-     */
+    /** Copies the collections. */
     public Status {
         members = List.copyOf(members);
         outgoing = List.copyOf(outgoing);
@@ -93,7 +88,6 @@ public record Status(
      * @param matched see {@link #matched()}
      * @param why see {@link #why()}
      * @param featureLevel see {@link #featureLevel()}
-     * @since 0.2.0
      */
     public Status(
             String group,
@@ -187,20 +181,12 @@ public record Status(
                 outgoing, learners, change, matched, why, 0);
     }
 
-    /**
-     * {@return what this replica is doing}
-     *
-     * @since 0.3.0
-     */
+    /** {@return what this replica is doing} */
     public ReplicaRole replicaRole() {
         return ReplicaRole.of(role);
     }
 
-    /**
-     * {@return why there is no leader, or why this replica is not participating; null if it is healthy}
-     *
-     * @since 0.3.0
-     */
+    /** {@return why there is no leader, or why this replica is not participating; null if it is healthy} */
     public @Nullable String problem() {
         return why;
     }

@@ -7,6 +7,5 @@ package io.murmuration;
  * @param version a hash of the answer, as 32 hexadecimal digits. It is the same on every node whose release encodes the
  *     answer alike. Versions have no order
  * @param <R> the type of the answer
- * @since 0.3.0
  */
 public record Versioned<R>(R value, String version) {}

@@ -3,8 +3,6 @@ package io.murmuration;
 /**
  * A stream from {@link Replica#watch} has failed because this node cannot deliver the next element. No earlier element
  * was lost. The failure implies nothing about the outcome of any command.
- *
- * @since 0.1.0
  */
 public abstract sealed class WatchException extends MurmurationException {
     private static final long serialVersionUID = 1L;
@@ -17,8 +15,6 @@ public abstract sealed class WatchException extends MurmurationException {
      * This node does not have the stream's next index. The index is older than the retained history, the node installed
      * a snapshot instead of applying that entry, or its release cannot decode that command. Read the state, and watch
      * from the index after it.
-     *
-     * @since 0.1.0
      */
     public static final class Compacted extends WatchException {
         private static final long serialVersionUID = 1L;
@@ -62,8 +58,6 @@ public abstract sealed class WatchException extends MurmurationException {
      * The consumer was slower than the group, and its next index is no longer in the retained history. Read the state,
      * and watch from the index after it. If this happens to consumers that keep up on average, raise
      * {@code murmuration.watch-bytes-max}.
-     *
-     * @since 0.1.0
      */
     public static final class SlowSubscriber extends WatchException {
         private static final long serialVersionUID = 1L;
@@ -104,11 +98,7 @@ public abstract sealed class WatchException extends MurmurationException {
         }
     }
 
-    /**
-     * The group is stopping on this node, or its replica is permanently down.
-     *
-     * @since 0.1.0
-     */
+    /** The group is stopping on this node, or its replica is permanently down. */
     public static final class Closed extends WatchException {
         private static final long serialVersionUID = 1L;
 

@@ -35,8 +35,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This is a builder. It cannot be changed once it has been used by {@link #bind()}, {@link #route} or
  * {@link #openApi}, and is thread-safe from then on.
- *
- * @since 0.3.0
  */
 public final class HttpApi {
     private final ClassicActorSystemProvider system;
@@ -138,7 +136,6 @@ public final class HttpApi {
      * @param <A> the type of the answer
      * @param <Q> the type of the query
      * @return this builder
-     * @since 0.5.0
      */
     public <R, C extends Command<R>, A, Q extends Query<A>> HttpApi commandThenAwait(
             Class<C> type,
@@ -187,7 +184,6 @@ public final class HttpApi {
      * @param events the type that the machine has declared with {@code publishing}
      * @return this API
      * @throws IllegalArgumentException if that type has no JSON form
-     * @since 0.4.0
      */
     public HttpApi feed(String name, Class<?> events) {
         changing().addFeed(name, events, false);
@@ -200,7 +196,6 @@ public final class HttpApi {
      * @param name the path
      * @param events the type of the events
      * @return this API
-     * @since 0.4.0
      */
     public HttpApi feedWithState(String name, Class<?> events) {
         changing().addFeed(name, events, true);
@@ -213,7 +208,6 @@ public final class HttpApi {
      * @param name the name under which the feed is exposed
      * @param shard the shard
      * @param state whether the stream begins with the state
-     * @since 0.4.0
      */
     public record FeedRequest(String name, int shard, boolean state) {}
 
@@ -242,7 +236,6 @@ public final class HttpApi {
      *     space and the path
      * @return this builder
      * @throws IllegalArgumentException if the type is not exposed, or the method or a segment does not suit it
-     * @since 0.5.0
      */
     public HttpApi at(Class<?> type, String methodAndPath) {
         changing().addPath(type, Objects.requireNonNull(methodAndPath, "methodAndPath"));
@@ -269,7 +262,6 @@ public final class HttpApi {
      *
      * @param factory returns an instance of a {@code jakarta.validation.ConstraintValidator} class
      * @return this builder
-     * @since 0.4.0
      */
     public HttpApi creatingValidators(Function<Class<?>, Object> factory) {
         changing();
@@ -310,7 +302,6 @@ public final class HttpApi {
      * @param callerOf returns the caller's name
      * @return this builder
      * @throws IllegalArgumentException if the challenge is not valid in that header
-     * @since 0.4.0
      */
     public HttpApi authenticating(String challenge, Function<HttpRequest, Optional<String>> callerOf) {
         changing();
@@ -339,7 +330,6 @@ public final class HttpApi {
      *
      * @param allowed tests the caller's name and a partition. If it throws, the request fails and has no effect
      * @return this builder
-     * @since 0.5.0
      */
     public HttpApi scoping(BiPredicate<String, String> allowed) {
         changing();
@@ -352,7 +342,6 @@ public final class HttpApi {
      * needs authentication, and names of at most 256 characters. A group below feature level 7 refuses such commands.
      *
      * @return this builder
-     * @since 0.5.0
      */
     public HttpApi recordingCallers() {
         changing();

@@ -29,8 +29,6 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An {@link HttpApi} that listens on its own port. The ActorSystem's shutdown stops it before the groups. Thread-safe.
- *
- * @since 0.3.0
  */
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);

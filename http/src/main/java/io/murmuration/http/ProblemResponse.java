@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param status the HTTP status
  * @param headers includes {@code Content-Type}, and {@code Retry-After} if a retry can help
  * @param body an RFC 9457 problem in JSON, to be sent in UTF-8
- * @since 0.4.0
  */
 public record ProblemResponse(int status, Map<String, String> headers, String body) {
     private static final Failures FAILURES = new Failures("application");

@@ -1,8 +1,4 @@
-/**
- * Serves chosen commands and queries as JSON over HTTP. Start with {@link io.murmuration.http.HttpApi}.
- *
- * @since 0.3.0
- */
+/** Serves chosen commands and queries as JSON over HTTP. Start with {@link io.murmuration.http.HttpApi}. */
 @NullMarked
 package io.murmuration.http;
 

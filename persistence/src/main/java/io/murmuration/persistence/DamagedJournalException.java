@@ -9,8 +9,6 @@ import java.nio.file.Path;
  * <p>The corrupt data may have been acknowledged, so the journal neither truncates it nor serves the remaining records.
  * Only a torn tail, which was never acknowledged, is truncated. The cause is a {@link StreamCorruptedException}, which
  * tells code that does not know this class that a retry will not help.
- *
- * @since 0.1.0
  */
 public final class DamagedJournalException extends StorageException {
 
@@ -33,11 +31,7 @@ public final class DamagedJournalException extends StorageException {
         this(file, offset, finding, REMEDY);
     }
 
-    /**
-     * For the journal, not for applications: reports a finding that has its own remedy.
-     *
-     * @since 0.4.0
-     */
+    /** For the journal, not for applications: reports a finding that has its own remedy. */
     public DamagedJournalException(Path file, long offset, String finding, String remedy) {
         this(file, offset, finding, "", " " + remedy);
     }

@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * <p>While open, it holds a shared lock on the directory's lock file, if there is one. Other processes can inspect the
  * directory meanwhile, but a node cannot start on it. It needs as much memory as a start: 20 bytes per record, and up
  * to 60 while opening. Not thread-safe.
- *
- * @since 0.1.0
  */
 public final class JournalInspection implements AutoCloseable {
 
@@ -276,7 +274,6 @@ public final class JournalInspection implements AutoCloseable {
      * Returns the evidence that the journal ends before records that were durable, as after an incomplete copy.
      *
      * @return one of the {@link #damages}; null if the end is intact, or the remaining records are corrupt too
-     * @since 0.4.0
      */
     public @Nullable Damage lostEnd() {
         return contents.lostEnd();

@@ -41,8 +41,6 @@ import scala.runtime.BoxedUnit;
  * <p>It serializes events on the plugin's dispatcher and passes them to the storage engine, which acknowledges them
  * when they are durable. It rejects a write only if it was certainly not stored. If the outcome is unknown, the write
  * fails and the persistent actor stops.
- *
- * @since 0.1.0
  */
 public final class JournalPlugin extends AsyncWriteJournal {
 

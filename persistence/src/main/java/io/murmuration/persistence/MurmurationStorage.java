@@ -28,8 +28,6 @@ import org.slf4j.LoggerFactory;
  * <p>The directory is {@code murmuration.data-dir}. It is locked, bound to {@code murmuration.node}, and closed when
  * the ActorSystem has terminated. The plugins open it on first use. A node calls {@link #open()} earlier, so that an
  * unusable directory fails the start with a clear message. Thread-safe.
- *
- * @since 0.1.0
  */
 public final class MurmurationStorage implements Extension {
 
@@ -106,7 +104,6 @@ public final class MurmurationStorage implements Extension {
      * Returns the source of the storage's metrics. Internal: it may change in any build.
      *
      * @return the monitor
-     * @since 0.2.0
      */
     public StorageMonitor monitor() {
         return monitor;

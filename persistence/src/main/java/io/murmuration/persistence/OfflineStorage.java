@@ -32,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * Writes to the data directory of a stopped node, for {@code murmuration restore} and {@code murmuration recover}. It
  * holds the directory's lock, and streams snapshots in constant memory. Each method returns when its change is durable,
  * and a crash leaves each change either complete or absent. Not thread-safe.
- *
- * @since 0.2.0
  */
 public final class OfflineStorage implements AutoCloseable {
     private static final JournalSettings SETTINGS =
@@ -84,7 +82,6 @@ public final class OfflineStorage implements AutoCloseable {
      * @param node the node that owns it
      * @return the storage, which the caller must close
      * @throws StorageException if the directory is in use, unusable or corrupt in another way
-     * @since 0.4.0
      */
     public static OfflineStorage openAcceptingLoss(Path folder, String node) {
         Disk disk = MurmurationStorage.disks.apply(new LocalDisk());
@@ -211,7 +208,6 @@ public final class OfflineStorage implements AutoCloseable {
      * @param content writes the file
      * @throws IOException if the content or the disk fails
      * @throws StorageException if the name is not that of a group
-     * @since 0.3.0
      */
     public void saveRows(String group, UUID id, Content content) throws IOException {
         TableFolder.saveRows(disk, folder, group, id, file -> content.writeTo(new FileOutput(file)));

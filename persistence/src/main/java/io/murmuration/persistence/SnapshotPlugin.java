@@ -26,8 +26,6 @@ import scala.runtime.BoxedUnit;
  * snapshot would survive a power failure. Snapshots are deleted only on request. For large states, a {@code byte[][]}
  * whose arrays have at most 2 MiB each is stored and returned unchanged, without a serializer and without being joined
  * into one array.
- *
- * @since 0.1.0
  */
 public final class SnapshotPlugin extends SnapshotStore {
 

@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown when the embedded journal or snapshot store cannot perform an operation. The message gives the reason and the
  * remedy.
- *
- * @since 0.1.0
  */
 public class StorageException extends RuntimeException {
 

@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>Internal: this type may change in any build.
- *
- * @since 0.2.0
  */
 public final class StorageMonitor {
     private volatile @Nullable Opened opened;
@@ -62,7 +60,6 @@ public final class StorageMonitor {
      *
      * @param id calls with the same id share one rewrite
      * @return whether it has finished; otherwise call this again
-     * @since 0.4.0
      */
     public CompletionStage<Boolean> scrubJournal(UUID id) {
         return Objects.requireNonNull(opened).journal().scrub(id);
@@ -79,7 +76,6 @@ public final class StorageMonitor {
      *
      * @param period how far to look back
      * @return whether the journal has waited for disk space within it
-     * @since 0.5.0
      */
     public boolean wasFullWithin(Duration period) {
         Opened storage = opened;
@@ -109,7 +105,6 @@ public final class StorageMonitor {
      * {@return the highest sequence number that is stored so far, or 0; it does not wait for writes in flight}
      *
      * @param persistenceId the owner of the events
-     * @since 0.5.0
      */
     public long highestSequenceNr(String persistenceId) {
         Opened storage = opened;
@@ -120,7 +115,6 @@ public final class StorageMonitor {
      * {@return the persistence ids that have ever had an event, in no particular order}
      *
      * @param prefix how they begin
-     * @since 0.6.0
      */
     public List<String> persistenceIds(String prefix) {
         Opened storage = opened;

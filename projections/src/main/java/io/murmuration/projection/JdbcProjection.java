@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * {@code murmuration_offsets}, in the transaction of the handlers. Not thread-safe.
  *
  * @param <E> the type of the events
- * @since 0.4.0
  */
 public final class JdbcProjection<E> {
     private final String name;
@@ -28,7 +27,6 @@ public final class JdbcProjection<E> {
      * Changes the database. It may be called again after a rollback, and for several shards at once.
      *
      * @param <T> what it processes
-     * @since 0.4.0
      */
     @FunctionalInterface
     public interface Handler<T> {

@@ -14,7 +14,6 @@ import java.util.Objects;
  * {@code kafka-clients} on the class path. Not thread-safe.
  *
  * @param <E> the type of the events
- * @since 0.4.0
  */
 public final class KafkaProjection<E> {
     private final String name;

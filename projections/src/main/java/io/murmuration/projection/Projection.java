@@ -29,8 +29,6 @@ import org.slf4j.LoggerFactory;
 /**
  * A projection that was started on this node. Start it on every node: one of them runs each shard, and another takes
  * over if that one fails. It stops with its group or service. Thread-safe.
- *
- * @since 0.4.0
  */
 public final class Projection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Projection.class);
@@ -50,7 +48,6 @@ public final class Projection implements AutoCloseable {
      * @param lag how many published events it has not processed
      * @param loading whether it is still starting, being rebuilt, or loading the state
      * @param failure why it makes no progress, or empty
-     * @since 0.4.0
      */
     public record ShardStatus(int shard, String node, long lag, boolean loading, String failure) {
         /** {@return whether the target reflects all events that were published before this status was requested} */
@@ -157,7 +154,6 @@ public final class Projection implements AutoCloseable {
      *
      * @return a stage that completes when the request is logged. It fails with a
      *     {@link io.murmuration.DeclinedException} if a shard has reported that it may miss events
-     * @since 0.5.0
      */
     public CompletionStage<Void> resume() {
         return admin.resume(name, -1, false).thenRun(this::poll);
@@ -168,7 +164,6 @@ public final class Projection implements AutoCloseable {
      * become current although the target may lack events.
      *
      * @return a stage that completes when the request is logged
-     * @since 0.5.0
      */
     public CompletionStage<Void> resumeAcceptingGap() {
         return admin.resume(name, -1, true).thenRun(this::poll);

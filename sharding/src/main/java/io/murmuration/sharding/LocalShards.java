@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param groups the groups that have a replica on this node, including the placement group
  * @param moving those of {@code groups} that are moving to or from this node, and so need not be healthy here
  * @param problem why this node cannot serve yet or any more, or null. An unavailable placement group is no such reason
- * @since 0.2.0
  */
 public record LocalShards(
         boolean host,

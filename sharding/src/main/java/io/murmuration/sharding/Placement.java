@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param moves the moves in progress
  * @param replicaMoves the number of replica moves and repairs that have completed since the service was created
  * @param leaderMoves the same for leadership transfers
- * @since 0.2.0
  */
 public record Placement(
         String service,

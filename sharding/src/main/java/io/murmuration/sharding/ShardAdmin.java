@@ -10,8 +10,6 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Inspects and changes the placement of a sharded service, and prepares its backups. It works on any node. Thread-safe.
- *
- * @since 0.2.0
  */
 public interface ShardAdmin {
     /**
@@ -32,7 +30,6 @@ public interface ShardAdmin {
      * @param shard the shard's number, from 0
      * @return the API
      * @throws IndexOutOfBoundsException if there is no such shard
-     * @since 0.3.0
      */
     default GroupAdmin shard(int shard) {
         throw new UnsupportedOperationException(getClass().getName() + " has no admin API for a shard.");
@@ -91,7 +88,6 @@ public interface ShardAdmin {
      *
      * @param timeout how long to wait for all shards together
      * @return what can still hold deleted data, once every member of every shard is done
-     * @since 0.4.0
      */
     default CompletionStage<PurgeResult> purge(Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot purge.");

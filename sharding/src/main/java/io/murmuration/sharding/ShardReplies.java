@@ -8,7 +8,6 @@ import java.util.List;
  *
  * @param perShard the reply of each shard, by its number
  * @param <R> the type of one shard's reply
- * @since 0.2.0
  */
 public record ShardReplies<R>(List<R> perShard) {
     /** Copies the list. */

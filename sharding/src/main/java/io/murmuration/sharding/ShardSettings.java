@@ -5,7 +5,6 @@ package io.murmuration.sharding;
  *
  * @param shards the number of shards, 1 to {@link ShardedGroup#SHARDS_MAX}
  * @param replicationFactor the number of replicas of each shard, 1 to {@link ShardedGroup#REPLICAS_MAX}
- * @since 0.3.0
  */
 public record ShardSettings(int shards, int replicationFactor) {
     /** Throws an {@link IllegalArgumentException} if a value is out of range. */

@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  * exactly once, on the shard of the command's key.
  *
  * @param <S> the type of one shard's state
- * @since 0.2.0
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class ShardedGroup<S> {
@@ -104,7 +103,6 @@ public final class ShardedGroup<S> {
      * @return the definition
      * @throws IllegalArgumentException if the name is invalid, or the machine has partitions, calls or a command of
      *     another type
-     * @since 0.3.0
      */
     public static <S, C> ShardedGroup<S> of(
             String name,
@@ -156,7 +154,6 @@ public final class ShardedGroup<S> {
      * @param <E> the type of an entity
      * @return the definition
      * @throws IllegalArgumentException if the name is invalid, or the machine has calls but no partitions
-     * @since 0.6.0
      */
     public static <E> ShardedGroup<Entities<E>> of(String name, StateMachine<Entities<E>> machine) {
         return of(name, machine, ShardSettings.ofShards(DEFAULT_SHARDS)).startingOnOneNode();
@@ -172,7 +169,6 @@ public final class ShardedGroup<S> {
      * @param <E> the type of an entity
      * @return the definition
      * @throws IllegalArgumentException if the name is invalid, or the machine has calls but no partitions
-     * @since 0.3.0
      */
     public static <E> ShardedGroup<Entities<E>> of(
             String name, StateMachine<Entities<E>> machine, ShardSettings settings) {
@@ -258,7 +254,6 @@ public final class ShardedGroup<S> {
      * @param limit the number of attempts, and the command that then tells the fold
      * @param <E> the type of the effects
      * @return a copy of this definition with the handler
-     * @since 0.3.0
      */
     public <E> ShardedGroup<S> handling(Class<E> type, EffectHandler<? super E> handler, AttemptLimit<E> limit) {
         return handling(type, limit.on(handler));
@@ -292,17 +287,12 @@ public final class ShardedGroup<S> {
      * You can add or remove this call in any release.
      *
      * @return a copy of this definition that does not wait for more nodes than {@code murmuration.members}
-     * @since 0.6.0
      */
     public ShardedGroup<S> startingOnOneNode() {
         return new ShardedGroup<>(group, commands, keys, settings, role, byEntityKey, true);
     }
 
-    /**
-     * {@return whether shards have one replica until there are nodes for all}
-     *
-     * @since 0.6.0
-     */
+    /** {@return whether shards have one replica until there are nodes for all} */
     public boolean startsOnOneNode() {
         return startsOnOneNode && replicationFactor() > 1;
     }
@@ -313,7 +303,6 @@ public final class ShardedGroup<S> {
      *
      * @param size the number of shards and the replication factor
      * @return a copy of this definition with that size
-     * @since 0.3.0
      */
     public ShardedGroup<S> withSettings(ShardSettings size) {
         return new ShardedGroup<>(
@@ -326,7 +315,6 @@ public final class ShardedGroup<S> {
      * @param machine a state machine with the same commands, queries and effects
      * @return a copy of this definition with the machine
      * @throws IllegalArgumentException if its types or partitions differ
-     * @since 0.3.0
      */
     public ShardedGroup<S> withMachine(StateMachine<S> machine) {
         require(
@@ -430,17 +418,12 @@ public final class ShardedGroup<S> {
      *
      * @param type the class of a command or query
      * @return false if {@code shardOf} would refuse all of them
-     * @since 0.4.0
      */
     public boolean routes(Class<?> type) {
         return keys.containsKey(type);
     }
 
-    /**
-     * {@return whether this service of entities was defined without a key function of its own}
-     *
-     * @since 0.5.0
-     */
+    /** {@return whether this service of entities was defined without a key function of its own} */
     public boolean routesByEntityKey() {
         return byEntityKey;
     }

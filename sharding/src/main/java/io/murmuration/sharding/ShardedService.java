@@ -15,8 +15,6 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Any other request fails with {@link NotAppliedException.Unsupported} if it has no key, and with
  * {@link NotAppliedException.Closed} if this node's definition does not match the service.
- *
- * @since 0.2.0
  */
 public interface ShardedService extends GroupClient {
     /** {@return the definition that the service was started with on this node} */

@@ -23,8 +23,6 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * ShardedService bank = Sharding.get(system).start(definition);
  * }</pre>
- *
- * @since 0.2.0
  */
 public final class Sharding implements Extension {
     private static final Logger LOG = LoggerFactory.getLogger(Sharding.class);

@@ -10,8 +10,6 @@ import org.springframework.context.SmartLifecycle;
 /**
  * Binds each {@link HttpApi} bean once the context has started, and drains it together with Spring's web server.
  * Thread-safe.
- *
- * @since 0.3.0
  */
 public final class HttpApiServers implements SmartLifecycle {
     /** That of the web server's graceful shutdown, whose constant is in another package in each Spring Boot version. */

@@ -32,8 +32,6 @@ import org.springframework.util.ClassUtils;
  * Starts a {@link MurmurationNode} from the properties under {@code murmuration} and {@code pekko}, unless the
  * application has such a bean. Each bean of type {@code Group<S>} gets a {@code Replica<S>}, and each
  * {@code ShardedGroup} a {@code ShardedService}. Their qualifier is the name of that bean.
- *
- * @since 0.3.0
  */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @Import({Boot3HealthConfiguration.class, Boot4HealthConfiguration.class, HttpApiConfiguration.class})

@@ -18,8 +18,6 @@ import reactor.core.publisher.Mono;
 /**
  * Answers a failed command or query of a controller with its {@link ProblemResponse}, unless the application handles
  * the exception. Exclude this class to turn that off.
- *
- * @since 0.4.0
  */
 @AutoConfiguration(
         afterName = {

@@ -38,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  * {@link io.murmuration.testkit.sim.SimulatedCluster}), an array's identity-based {@code hashCode}, reflection, or
  * interface calls whose target is chosen at run time. It needs {@code com.tngtech.archunit:archunit} on the test class
  * path.
- *
- * @since 0.1.0
  */
 public final class DeterminismRule {
     private static final String META_TIME = "use Meta.time() or Meta.elapsed()";

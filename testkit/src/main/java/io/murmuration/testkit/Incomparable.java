@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * Finds the parts of a value that are compared by identity: arrays, and objects without their own {@code equals}. Such
  * a part makes values with the same contents unequal, so a deterministic state machine can appear to diverge. Searches
  * records, collections, maps and optionals. Has no side effects.
- *
- * @since 0.1.0
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class Incomparable {

@@ -9,6 +9,5 @@ import java.util.UUID;
  * @param id the id that its handler would get, which is the same in every run of the test
  * @param index the log index of the command that emitted it
  * @param value the value that its handler would get
- * @since 0.2.0
  */
 public record PendingEffect(String key, UUID id, long index, Object value) {}

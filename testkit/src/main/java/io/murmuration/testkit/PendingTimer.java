@@ -9,6 +9,5 @@ import java.time.Duration;
  * @param key the timer's key
  * @param remaining the time until it is due; zero if it fires as soon as time passes
  * @param command the command that it applies
- * @since 0.2.0
  */
 public record PendingTimer(String key, Duration remaining, Command<?> command) {}

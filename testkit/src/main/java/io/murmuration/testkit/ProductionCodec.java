@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Provides a group's production codec to tests. It uses the serializers and Jackson modules of the
  * {@code application.conf} on the class path, through one local ActorSystem with daemon threads that all tests share.
- *
- * @since 0.2.0
  */
 public final class ProductionCodec {
 

@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * <p>It descends into records, lists, sets, maps and entities. Collections with a defined order keep it. Classes that
  * are not records, and collections wrapped by {@link Collections#unmodifiableMap} and similar methods, are left
  * unchanged.
- *
- * @since 0.1.0
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class Reordered {

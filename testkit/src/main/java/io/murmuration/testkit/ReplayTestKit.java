@@ -25,8 +25,6 @@ import org.slf4j.LoggerFactory;
  * Checks that this build reads a node's data directory and replays it with the results that the node has stored. It
  * works on a temporary copy, opens no port and calls no effect handler. Aliases, migrations and serializers come from
  * the {@code application.conf} on the class path. It can also compare this build with a backup.
- *
- * @since 0.4.0
  */
 public final class ReplayTestKit {
     private ReplayTestKit() {}
@@ -78,7 +76,6 @@ public final class ReplayTestKit {
      * @return the steps that the deployment needs, each with its cause; empty if all differences are safe
      * @throws AssertionError if a difference is breaking; the message lists all of them
      * @throws UncheckedIOException if the backup is missing or corrupt
-     * @since 0.5.0
      */
     public static List<String> checkRelease(Path backup, Group<?> group) {
         ReleaseCheck check = checkOf(group.machine());
@@ -98,7 +95,6 @@ public final class ReplayTestKit {
      * @return the steps that the deployment needs, each with its cause; empty if all differences are safe
      * @throws AssertionError if a difference is breaking; the message lists all of them
      * @throws UncheckedIOException if the backup is missing or corrupt
-     * @since 0.5.0
      */
     public static List<String> checkRelease(Path backup, ShardedGroup<?> service) {
         ReleaseCheck check = checkOf(ShardGroups.machinesOf(service).apply(0));

@@ -19,7 +19,6 @@ import java.util.stream.IntStream;
  * the shard of their key. A sent command stays pending until the test delivers it. Immutable.
  *
  * @param <S> the type of one shard's state
- * @since 0.3.0
  */
 public final class ShardedTestKit<S> {
     /** Commands that keep sending each other would never end. */
@@ -193,17 +192,12 @@ public final class ShardedTestKit<S> {
      * @param name 1 to 256 characters of valid Unicode
      * @return a kit with that caller
      * @throws IllegalArgumentException if the name is invalid
-     * @since 0.5.0
      */
     public ShardedTestKit<S> asCaller(String name) {
         return checked(shards.stream().map(shard -> shard.asCaller(name)).toList());
     }
 
-    /**
-     * {@return a kit whose later commands have no caller}
-     *
-     * @since 0.5.0
-     */
+    /** {@return a kit whose later commands have no caller} */
     public ShardedTestKit<S> withoutCaller() {
         return checked(shards.stream().map(StateMachineTestKit::withoutCaller).toList());
     }

@@ -78,7 +78,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable, and thread-safe if the state machine is.
  *
  * @param <S> the type of the state
- * @since 0.1.0
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class StateMachineTestKit<S> {
@@ -132,7 +131,6 @@ public final class StateMachineTestKit<S> {
      * @param <S> the type of the state
      * @return a kit at that version
      * @throws IllegalArgumentException if the version is negative or above that of the state machine
-     * @since 0.2.0
      */
     public static <S> StateMachineTestKit<S> ofVersion(StateMachine<S> machine, int version) {
         requireImplemented(machine, version);
@@ -150,7 +148,6 @@ public final class StateMachineTestKit<S> {
      * @param service the service
      * @param <S> the type of one shard's state
      * @return a kit at the start of every shard's log
-     * @since 0.3.0
      */
     public static <S> ShardedTestKit<S> of(ShardedGroup<S> service) {
         return ShardedTestKit.of(service);
@@ -183,7 +180,6 @@ public final class StateMachineTestKit<S> {
      * Returns the state after all steps so far.
      *
      * @return the state; {@link io.murmuration.machine.Entities} can be read with {@code find} and {@code page}
-     * @since 0.3.0
      */
     public S state() {
         return end().state();
@@ -211,7 +207,6 @@ public final class StateMachineTestKit<S> {
      * Turns off the encoding checks, for a state machine whose types are not ready to be replicated.
      *
      * @return a kit that checks only the folds
-     * @since 0.2.0
      */
     public StateMachineTestKit<S> withoutEncoding() {
         return new StateMachineTestKit<>(machine, () -> null, inputs, time, end);
@@ -253,7 +248,6 @@ public final class StateMachineTestKit<S> {
      * @param name 1 to 256 characters of valid Unicode
      * @return a kit with that caller
      * @throws IllegalArgumentException if the name is invalid
-     * @since 0.5.0
      */
     public StateMachineTestKit<S> asCaller(String name) {
         if (!ManagedState.nameOf(name).equals(name)) {
@@ -262,11 +256,7 @@ public final class StateMachineTestKit<S> {
         return deferring(new KitInput.Caller(name), time, end);
     }
 
-    /**
-     * {@return a kit whose later commands have no caller}
-     *
-     * @since 0.5.0
-     */
+    /** {@return a kit whose later commands have no caller} */
     public StateMachineTestKit<S> withoutCaller() {
         return deferring(new KitInput.Caller(null), time, end);
     }
@@ -360,7 +350,6 @@ public final class StateMachineTestKit<S> {
      * @return the assertions on the result
      * @throws IllegalArgumentException if the key is invalid
      * @throws AssertionError if a determinism or encoding check fails
-     * @since 0.2.0
      */
     public <R> Then<S, R> when(String key, Command<R> command) {
         CombinedKeys.requireValid(key);
@@ -374,7 +363,6 @@ public final class StateMachineTestKit<S> {
      * @return the assertions on the timers that fired, and on what they did
      * @throws IllegalArgumentException if the duration is negative
      * @throws AssertionError if a timer would stop the replicas, timers keep firing without delay, or a check fails
-     * @since 0.2.0
      */
     public Then<S, Object> whenTimePasses(Duration passed) {
         return new Then<>(this, passed(passed), "the passing of " + passed, true);
@@ -387,7 +375,6 @@ public final class StateMachineTestKit<S> {
      * @param key the effect's key
      * @return the assertions on the result
      * @throws AssertionError if no effect with this key is pending, or a check fails
-     * @since 0.2.0
      */
     public Then<S, Void> whenDelivered(String key) {
         Object effect = effects().stream()
@@ -416,7 +403,6 @@ public final class StateMachineTestKit<S> {
      * @return the assertions on the result
      * @throws AssertionError if no effect with this key is pending, the command would stop the replicas, or a check
      *     fails
-     * @since 0.2.0
      */
     public <R> Then<S, R> whenDelivered(String key, Command<R> result) {
         return then(result.toString(), new KitInput.Deliver(key, result));
@@ -429,7 +415,6 @@ public final class StateMachineTestKit<S> {
      * @return the assertions on the result
      * @throws IllegalArgumentException if the version is not above the active one, or above that of the state machine
      * @throws AssertionError if the upgrade command would stop the replicas, or a check fails
-     * @since 0.2.0
      */
     public Then<S, Object> whenActivated(int version) {
         requireImplemented(machine, version);
@@ -445,7 +430,6 @@ public final class StateMachineTestKit<S> {
      * Lists the pending timers.
      *
      * @return the timers, in the order in which they would fire
-     * @since 0.2.0
      */
     public List<PendingTimer> timers() {
         return end().timers();
@@ -455,7 +439,6 @@ public final class StateMachineTestKit<S> {
      * Lists the effects that are not delivered yet.
      *
      * @return the effects, in the order in which they were emitted
-     * @since 0.2.0
      */
     public List<PendingEffect> effects() {
         return end().effects();
@@ -545,7 +528,6 @@ public final class StateMachineTestKit<S> {
      *
      * @param <S> the type of the state
      * @param <R> the type of the reply
-     * @since 0.1.0
      */
     public static final class Then<S, R> {
         private final StateMachineTestKit<S> kit;
@@ -580,7 +562,6 @@ public final class StateMachineTestKit<S> {
          *
          * @return this
          * @throws AssertionError if one was
-         * @since 0.2.0
          */
         public Then<S, R> thenSucceeded() {
             for (KitOutcome outcome : outcomes) {
@@ -616,7 +597,6 @@ public final class StateMachineTestKit<S> {
          * @param rejection the expected value, compared with {@code equals}
          * @return this
          * @throws AssertionError if the value differs, or the command had another outcome
-         * @since 0.2.0
          */
         public Then<S, R> thenRejectedWith(Object rejection) {
             return requireLast(
@@ -631,7 +611,6 @@ public final class StateMachineTestKit<S> {
          * @param type the exception's class or a superclass
          * @return this
          * @throws AssertionError if no fold threw such an exception
-         * @since 0.2.0
          */
         public Then<S, R> thenFoldThrew(Class<? extends Throwable> type) {
             return requireAny("throw " + type.getName(), outcome -> type.isInstance(outcome.thrown()));
@@ -643,7 +622,6 @@ public final class StateMachineTestKit<S> {
          *
          * @return this
          * @throws AssertionError if none was
-         * @since 0.2.0
          */
         public Then<S, R> thenOverloaded() {
             return requireAny(
@@ -655,7 +633,6 @@ public final class StateMachineTestKit<S> {
          *
          * @return this
          * @throws AssertionError if the command had another outcome
-         * @since 0.2.0
          */
         public Then<S, R> thenKeyReused() {
             return requireLast("be refused for reusing a key", last -> last.kind() == KitOutcome.Kind.KEY_REUSED);
@@ -669,7 +646,6 @@ public final class StateMachineTestKit<S> {
          * @param command its command, compared with {@code equals}
          * @return this
          * @throws AssertionError if there is no such timer
-         * @since 0.2.0
          */
         public Then<S, R> thenTimer(String key, Duration remaining, Command<?> command) {
             return requireEqual(
@@ -684,7 +660,6 @@ public final class StateMachineTestKit<S> {
          * @param key the key
          * @return this
          * @throws AssertionError if there is one
-         * @since 0.2.0
          */
         public Then<S, R> thenNoTimer(String key) {
             return requireEqual("the timers with the key \"" + key + "\"", List.of(), timersOf(key));
@@ -726,7 +701,6 @@ public final class StateMachineTestKit<S> {
          * @param commands their commands, in order; none to assert that no timer fired
          * @return this
          * @throws AssertionError if the commands or their order differ
-         * @since 0.2.0
          */
         public Then<S, R> thenFired(Command<?>... commands) {
             return requireEqual(
@@ -744,7 +718,6 @@ public final class StateMachineTestKit<S> {
          * @param effects their values, in order; none to assert that nothing was emitted
          * @return this
          * @throws AssertionError if the values or their order differ
-         * @since 0.2.0
          */
         public Then<S, R> thenEmitted(Object... effects) {
             return requireEqual(
@@ -759,7 +732,6 @@ public final class StateMachineTestKit<S> {
          * @param events the expected events, in order
          * @return this, for further assertions
          * @throws AssertionError if the values or their order differ
-         * @since 0.4.0
          */
         public Then<S, R> thenPublished(Object... events) {
             return requireEqual(
@@ -777,7 +749,6 @@ public final class StateMachineTestKit<S> {
          * @param effects their values, in order; none to assert that all are delivered
          * @return this
          * @throws AssertionError if the values or their order differ
-         * @since 0.2.0
          */
         public Then<S, R> thenUndelivered(String key, Object... effects) {
             return requireEqual(
@@ -853,7 +824,6 @@ public final class StateMachineTestKit<S> {
          *
          * @return the reply to the step's last command
          * @throws AssertionError if there is none, or the command was rejected
-         * @since 0.2.0
          */
         @SuppressWarnings("unchecked") // R is the reply type of the step's command
         public R reply() {
@@ -885,7 +855,6 @@ public final class StateMachineTestKit<S> {
      *
      * @param <S> the type of the state
      * @param <R> the type of the reply
-     * @since 0.1.0
      */
     public static final class Asked<S, R> {
         private final StateMachineTestKit<S> kit;

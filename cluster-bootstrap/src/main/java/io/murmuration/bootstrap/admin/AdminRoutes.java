@@ -34,8 +34,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves the admin API and the console below {@code /murmuration} on the management port. GET and HEAD change nothing,
  * and every other method of the API needs admin credentials. Thread-safe.
- *
- * @since 0.2.0
  */
 public final class AdminRoutes implements ManagementRouteProvider {
     private static final Logger LOG = LoggerFactory.getLogger(AdminRoutes.class);

@@ -14,8 +14,6 @@ import org.apache.pekko.http.javadsl.server.Route;
  * <pre>{@code
  * Route routes = concat(ConsoleRoutes.of(node).group("bank"), own);
  * }</pre>
- *
- * @since 0.2.0
  */
 public final class ConsoleRoutes {
     private final ClassicActorSystemProvider system;

@@ -1,8 +1,4 @@
-/**
- * The admin API on the management port, described in {@code docs/operations/admin-api.md}.
- *
- * @since 0.2.0
- */
+/** The admin API on the management port, described in {@code docs/operations/admin-api.md}. */
 @NullMarked
 package io.murmuration.bootstrap.admin;
 

@@ -40,8 +40,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Restricts routes of the management port to administrators: clients with a certificate from the cluster's CA, or with
  * an admin token. Thread-safe.
- *
- * @since 0.2.0
  */
 public final class AdminAccess {
     static final TokensFile.Rules FILE_RULES = new TokensFile.Rules(
@@ -120,7 +118,6 @@ public final class AdminAccess {
      *
      * @param inner creates the route from a description of the client, such as {@code by=token:alice from=10.0.0.9}
      * @return the protected route
-     * @since 0.3.0
      */
     public Route identifyAdmin(Function<String, Route> inner) {
         return Directives.extractActorSystem(system -> Directives.extractRequest(request -> {

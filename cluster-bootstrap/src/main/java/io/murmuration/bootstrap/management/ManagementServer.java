@@ -27,8 +27,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Starts Pekko Management. With {@code murmuration.tls} set it serves HTTPS, and every route but the health checks
  * requires credentials: those of an {@linkplain AdminAccess administrator} unless the method is GET or HEAD.
- *
- * @since 0.2.0
  */
 public final class ManagementServer {
     private static final Logger LOG = LoggerFactory.getLogger(ManagementServer.class);

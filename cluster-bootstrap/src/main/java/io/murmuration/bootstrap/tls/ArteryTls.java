@@ -11,8 +11,6 @@ import scala.Option;
 /**
  * Gives Artery the engines of {@link NodeTls}. It accepts every valid certificate from a trusted authority, whereas
  * Pekko's own provider also requires that the certificates of all nodes share a name.
- *
- * @since 0.2.0
  */
 public final class ArteryTls implements SSLEngineProvider {
     private final NodeTls tls;

@@ -28,8 +28,6 @@ import scala.concurrent.duration.FiniteDuration;
  * Makes Pekko Cluster Bootstrap probe its contact points with the node's certificate. Cluster Bootstrap can only use
  * Pekko HTTP's default client context. This class therefore wraps its discovery method to learn the contact points, and
  * installs a context that differs from Pekko's default only for their addresses. Thread-safe.
- *
- * @since 0.2.0
  */
 public final class ContactPointTls extends ServiceDiscovery {
     private static final Logger LOG = LoggerFactory.getLogger(ContactPointTls.class);

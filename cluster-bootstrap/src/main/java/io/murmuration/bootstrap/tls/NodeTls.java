@@ -27,8 +27,6 @@ import org.slf4j.LoggerFactory;
 /**
  * A node's current certificate, key and authorities, shared by Artery and the management port. It reloads the files
  * when they change, and keeps the previous version while they are unreadable or inconsistent. Thread-safe.
- *
- * @since 0.2.0
  */
 public final class NodeTls implements Extension {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
@@ -56,7 +54,6 @@ public final class NodeTls implements Extension {
      *
      * @param expired whether it has expired
      * @param sentence the certificate, its file, its expiry and the remedy
-     * @since 0.3.0
      */
     public record Warning(boolean expired, String sentence) {}
 
@@ -109,7 +106,6 @@ public final class NodeTls implements Extension {
      * a client without a certificate, such as a probe.
      *
      * @return the engine
-     * @since 0.3.0
      */
     public SSLEngine managementEngine() {
         SSLEngine engine = loaded.management().create(false, "", -1);
@@ -123,7 +119,6 @@ public final class NodeTls implements Extension {
      * @param system the ActorSystem that has accepted the connection
      * @param session a session without a {@linkplain #peerProblem problem}
      * @return true if the cluster's CA has issued its certificate, or if the handshake trusts no other
-     * @since 0.3.0
      */
     public static boolean hasFullAccess(ActorSystem system, SSLSession session) {
         return ReadOnlyCa.file(system.settings().config()).isEmpty()
@@ -140,7 +135,6 @@ public final class NodeTls implements Extension {
      *
      * @param session an established session
      * @return false also if that authority has been removed since the handshake
-     * @since 0.3.0
      */
     public boolean isReader(SSLSession session) {
         List<X509Certificate> authorities = loaded.readOnly();
@@ -191,7 +185,6 @@ public final class NodeTls implements Extension {
      * Checks the certificates in use: the node's own, its intermediates and the authorities.
      *
      * @return a warning for each that is due for renewal, the longest due first
-     * @since 0.3.0
      */
     public List<Warning> warnings() {
         Instant now = Instant.now();
@@ -206,7 +199,6 @@ public final class NodeTls implements Extension {
      * not start again with these files.
      *
      * @return false if all is valid, or only a certificate that nodes do not check has expired
-     * @since 0.3.0
      */
     public boolean hasExpiredChain() {
         Instant now = Instant.now();
@@ -226,7 +218,6 @@ public final class NodeTls implements Extension {
      * Exports the expiry of the certificates in use, until the ActorSystem terminates.
      *
      * @param registry the registry
-     * @since 0.3.0
      */
     public synchronized void bindTo(MeterRegistry registry) {
         if (!metrics.containsKey(registry)) {

@@ -14,11 +14,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/**
- * Creates the JDK's {@link SSLContext} from PEM files, for example for a client of the management port.
- *
- * @since 0.2.0
- */
+/** Creates the JDK's {@link SSLContext} from PEM files, for example for a client of the management port. */
 public final class SslContexts {
 
     private SslContexts() {}

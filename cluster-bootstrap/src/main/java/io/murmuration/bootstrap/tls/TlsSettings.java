@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
  * @param key the PEM file with the certificate's private key
  * @param ca the PEM file with the trusted certificate authorities
  * @param reloadInterval how often the files are checked for changes
- * @since 0.2.0
  */
 public record TlsSettings(Path certificate, Path key, Path ca, Duration reloadInterval) {
     private static final String PREFIX = "murmuration.tls";

@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A change to timers, effects, the feed or an entity that a fold requests through {@link Applied}. It takes effect
  * atomically with the fold's state. A key can be any text from feature level 5 on; below it, see {@link Keys}.
- *
- * @since 0.2.0
  */
 public sealed interface Action {
     /** {@return the key of the timer, effect or event} */
@@ -23,7 +21,6 @@ public sealed interface Action {
      * @param delay the time until the command is applied, measured in {@link Meta#elapsed}
      * @param command the command
      * @param at the {@link Meta#clock} from which it is applied, in place of the delay; or null (since 0.6.0)
-     * @since 0.2.0
      */
     record Schedule(
             String key,
@@ -36,8 +33,6 @@ public sealed interface Action {
         /**
          * Rejects null. A negative delay becomes zero, and one above 1,000 years is capped. An instant is rounded up to
          * milliseconds, and limited to the years 1970 to 9999.
-         *
-         * @since 0.6.0
          */
         public Schedule {
             if (at != null) {
@@ -73,7 +68,6 @@ public sealed interface Action {
          * @param key identifies the timer within the group
          * @param at the time from which the command is applied
          * @param command the command
-         * @since 0.6.0
          */
         public Schedule(String key, Instant at, Command<?> command) {
             this(key, Duration.ZERO, command, Objects.requireNonNull(at, "A timer needs a time."));
@@ -84,7 +78,6 @@ public sealed interface Action {
      * Cancels a timer, if it is pending.
      *
      * @param key the timer's key
-     * @since 0.2.0
      */
     record Cancel(String key) implements Action {
         /** Rejects null. */
@@ -93,11 +86,7 @@ public sealed interface Action {
         }
     }
 
-    /**
-     * Deletes the entity of the fold.
-     *
-     * @since 0.3.0
-     */
+    /** Deletes the entity of the fold. */
     record Delete() implements Action {
         /** {@return an empty text} */
         @Override
@@ -111,7 +100,6 @@ public sealed interface Action {
      *
      * @param key effects with the same key are first delivered in order
      * @param effect the value for the handler
-     * @since 0.2.0
      */
     record Emit(String key, Object effect) implements Action {
         /** Rejects null. */
@@ -126,7 +114,6 @@ public sealed interface Action {
      *
      * @param key what the event is about. If it is empty, an entity's fold uses the entity's key
      * @param event the value for the consumers
-     * @since 0.4.0
      */
     record Publish(String key, Object event) implements Action {
         /** Rejects null. */

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  *     an invalid key. The receiver is then unchanged, and its leader logs the cause. It is false unless the groups of
  *     both entities have feature level 7 (since 0.5.0)
  * @param <R> the type of the reply
- * @since 0.4.0
  */
 public record Answer<R>(
         Outcome outcome, @Nullable R reply, @Nullable Object rejection, boolean refused) {
@@ -30,11 +29,7 @@ public record Answer<R>(
         this(outcome, reply, rejection, false);
     }
 
-    /**
-     * What the receiver did with a request.
-     *
-     * @since 0.4.0
-     */
+    /** What the receiver did with a request. */
     public enum Outcome {
         /** Its fold has accepted the command. */
         ACCEPTED,
@@ -108,7 +103,6 @@ public record Answer<R>(
      * @param <E> the type of that entity
      * @param <C> the type of the requested command
      * @param <R> the type of its reply
-     * @since 0.4.0
      */
     @FunctionalInterface
     public interface Fold<E, C, R> {

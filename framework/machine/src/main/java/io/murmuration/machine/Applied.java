@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * @param actions the changes to timers and effects, in order (since 0.2.0)
  * @param <S> the type of the state
  * @param <R> the type of the reply
- * @since 0.1.0
  */
 public record Applied<S, R>(
         S state,
@@ -40,7 +39,6 @@ public record Applied<S, R>(
      *
      * @throws NullPointerException if the state is null
      * @throws IllegalArgumentException if there is both a reply and a reason, or a rejection without a reason
-     * @since 0.2.0
      */
     public Applied {
         Objects.requireNonNull(state, "A fold returned no state; return the state it was given if nothing changes.");
@@ -70,7 +68,6 @@ public record Applied<S, R>(
      * @param state the next state
      * @param <S> the type of the state
      * @return the next state
-     * @since 0.2.0
      */
     public static <S> Applied<S, Void> of(S state) {
         return new Applied<>(state, null, null);
@@ -114,7 +111,6 @@ public record Applied<S, R>(
      * @param <S> the type of the state
      * @param <R> the type of the reply
      * @return the state and the rejection
-     * @since 0.2.0
      */
     public static <S, R> Applied<S, R> rejectedWith(S state, Object rejection) {
         Objects.requireNonNull(rejection, "A rejection needs a value.");
@@ -130,7 +126,6 @@ public record Applied<S, R>(
      * @param delay the delay, rounded up to milliseconds; zero or less means as soon as possible
      * @param command a command that has a fold
      * @return a copy of this result with the timer
-     * @since 0.2.0
      */
     public Applied<S, R> schedule(String key, Duration delay, Command<?> command) {
         return with(new Action.Schedule(key, delay, command));
@@ -148,7 +143,6 @@ public record Applied<S, R>(
      * @param at the time, rounded up to milliseconds; one that has passed means as soon as possible
      * @param command a command that has a fold
      * @return a copy of this result with the timer
-     * @since 0.6.0
      */
     public Applied<S, R> scheduleAt(String key, Instant at, Command<?> command) {
         return with(new Action.Schedule(key, at, command));
@@ -159,7 +153,6 @@ public record Applied<S, R>(
      *
      * @param key the timer's key
      * @return a copy of this result with the cancellation
-     * @since 0.2.0
      */
     public Applied<S, R> cancel(String key) {
         return with(new Action.Cancel(key));
@@ -172,7 +165,6 @@ public record Applied<S, R>(
      *     feature level 5 on
      * @param effect a value of a type that was declared with {@link StateMachine.Builder#emitting}
      * @return a copy of this result with the effect
-     * @since 0.2.0
      */
     public Applied<S, R> emit(String key, Object effect) {
         return with(new Action.Emit(key, effect));
@@ -185,7 +177,6 @@ public record Applied<S, R>(
      * @param event a value of the type that was declared with {@link StateMachine.Builder#publishing}, of at most 120
      *     KiB. The events of one fold may have 4 MiB
      * @return a copy of this result with the event
-     * @since 0.4.0
      */
     public Applied<S, R> publish(Object event) {
         return publish("", event);
@@ -197,7 +188,6 @@ public record Applied<S, R>(
      * @param key what the event is about, such as an account
      * @param event the event
      * @return a copy of this result with the event
-     * @since 0.4.0
      */
     public Applied<S, R> publish(String key, Object event) {
         return with(new Action.Publish(key, event));
@@ -212,7 +202,6 @@ public record Applied<S, R>(
      * @param command a command of the machine, of at most half of {@code murmuration.command-bytes-max}, because its
      *     answer carries it back
      * @return a copy of this result with the request
-     * @since 0.4.0
      */
     public Applied<S, R> request(String key, Command<?> command) {
         return emit(
@@ -226,7 +215,6 @@ public record Applied<S, R>(
      * entity's timers stay pending, so cancel them too.
      *
      * @return a copy of this result with the deletion
-     * @since 0.3.0
      */
     public Applied<S, R> delete() {
         return with(new Action.Delete());
@@ -237,7 +225,6 @@ public record Applied<S, R>(
      *
      * @param more the actions that follow those of this result
      * @return a copy of this result with the actions
-     * @since 0.2.0
      */
     public Applied<S, R> withActions(List<? extends Action> more) {
         List<Action> all = new ArrayList<>(actions);

@@ -18,7 +18,6 @@ import java.util.Optional;
  * @param meta the entry's index, term and log time, as passed to the fold
  * @param command the command
  * @param outcome the fold's result
- * @since 0.1.0
  */
 public record Changed(Meta meta, Command<?> command, Outcome outcome) {
     /** Rejects null components. */
@@ -40,8 +39,6 @@ public record Changed(Meta meta, Command<?> command, Outcome outcome) {
     /**
      * {@return the command that another entity has sent with {@link Applied#request}, if this entry applies one} Then
      * {@link #command} is an internal wrapper, and the outcome lacks the reply, which goes to the sender.
-     *
-     * @since 0.4.0
      */
     public Optional<Command<?>> requested() {
         return RequestOrAnswer.in(command) instanceof Request<?> request
@@ -49,11 +46,7 @@ public record Changed(Meta meta, Command<?> command, Outcome outcome) {
                 : Optional.empty();
     }
 
-    /**
-     * The result of a fold.
-     *
-     * @since 0.1.0
-     */
+    /** The result of a fold. */
     public sealed interface Outcome {}
 
     /**
@@ -61,7 +54,6 @@ public record Changed(Meta meta, Command<?> command, Outcome outcome) {
      *
      * @param reply the fold's reply, of the type that the command declares; an empty {@code Optional} for a
      *     {@code Command<Void>}
-     * @since 0.1.0
      */
     public record Replied(Object reply) implements Outcome {
         /** Rejects a null reply. */
@@ -74,7 +66,6 @@ public record Changed(Meta meta, Command<?> command, Outcome outcome) {
      * The fold rejected the command with {@link Applied#rejected}. The state may still have changed.
      *
      * @param reason the reason that the fold gave
-     * @since 0.1.0
      */
     public record Rejected(String reason) implements Outcome {
         /** Rejects a null reason. */
@@ -87,7 +78,6 @@ public record Changed(Meta meta, Command<?> command, Outcome outcome) {
      * The command took effect, but its reply is unavailable because it is too large or cannot be encoded.
      *
      * @param why a sentence that gives the cause
-     * @since 0.1.0
      */
     public record ReplyLost(String why) implements Outcome {
         /** Rejects a null cause. */

@@ -8,6 +8,5 @@ package io.murmuration.machine;
  * annotations: the {@code murmuration-cbor} serializer handles them.
  *
  * @param <R> the type of the reply
- * @since 0.1.0
  */
 public interface Command<R> {}

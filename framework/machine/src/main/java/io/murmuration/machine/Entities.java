@@ -18,7 +18,6 @@ import java.util.function.Function;
  * its read functions can only count the entities.
  *
  * @param <E> the type of an entity
- * @since 0.3.0
  */
 public interface Entities<E> {
     /**
@@ -60,7 +59,6 @@ public interface Entities<E> {
      * @param name the name that was passed to {@link EntityBuilder#kind}
      * @param type their type
      * @param <K> their type
-     * @since 0.4.0
      */
     default <K> Entities<K> kind(String name, Class<K> type) {
         throw new UnsupportedOperationException("These entities have no kinds.");
@@ -70,7 +68,6 @@ public interface Entities<E> {
      * {@return the rows of an entity, as a query reads them}
      *
      * @param key the entity's key
-     * @since 0.4.0
      */
     default Rows rowsOf(String key) {
         throw new UnsupportedOperationException("These entities have no rows.");
@@ -81,7 +78,6 @@ public interface Entities<E> {
      *
      * @param range a whole table, or a range of an index
      * @param <T> the type of a row
-     * @since 0.4.0
      */
     default <T> RowPage<T> rows(RowRange<T> range) {
         throw new UnsupportedOperationException("These entities have no rows.");

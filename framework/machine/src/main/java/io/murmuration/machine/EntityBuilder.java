@@ -30,7 +30,6 @@ import java.util.stream.Stream;
  * Builds a machine of {@link Entities}. Its options are those of {@link StateMachine.Builder}. Not thread-safe.
  *
  * @param <E> the type of an entity
- * @since 0.3.0
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class EntityBuilder<E> {
@@ -108,7 +107,6 @@ public final class EntityBuilder<E> {
      * @param <C> the type of the command
      * @return this builder
      * @throws IllegalArgumentException if the class already has a fold, or is abstract
-     * @since 0.4.0
      */
     public <R, C extends Command<R>> EntityBuilder<E> onRows(Class<C> type, Rows.Fold<E, C, R> fold) {
         addFold(type, new EntityFold<>(fold));
@@ -131,7 +129,6 @@ public final class EntityBuilder<E> {
      * @param <C> the type of the command
      * @return this builder
      * @throws IllegalArgumentException if this kind already has a fold for these answers
-     * @since 0.4.0
      */
     public <R, C extends Command<R>> EntityBuilder<E> onAnswer(Class<C> type, Answer.Fold<E, C, R> fold) {
         require(
@@ -146,7 +143,6 @@ public final class EntityBuilder<E> {
      *
      * @param types commands and queries of any kinds, or their sealed interfaces
      * @return this builder
-     * @since 0.5.0
      */
     public EntityBuilder<E> calling(Class<?>... types) {
         called.addAll(List.of(types));
@@ -163,7 +159,6 @@ public final class EntityBuilder<E> {
      * @param separator an ASCII punctuation character; with {@code '/'}, the key {@code acme/ann} is in {@code acme}
      * @return this builder, which must be that of the first kind
      * @throws IllegalArgumentException if the separator is another character, or differs from that of an earlier call
-     * @since 0.5.0
      */
     public EntityBuilder<E> partitionedAt(char separator) {
         require(
@@ -180,7 +175,6 @@ public final class EntityBuilder<E> {
      * Handlers, operators and test kits see that key. It takes effect from feature level 7.
      *
      * @return this builder, which must be that of the first kind, and needs {@link #partitionedAt}
-     * @since 0.6.0
      */
     public EntityBuilder<E> scopingEffectKeys() {
         scopesEffectKeys = true;
@@ -193,7 +187,6 @@ public final class EntityBuilder<E> {
      *
      * @param table the table
      * @return this builder
-     * @since 0.4.0
      */
     public EntityBuilder<E> table(Table<?> table) {
         tables.add((TableSpec<?>) Objects.requireNonNull(table));
@@ -206,7 +199,6 @@ public final class EntityBuilder<E> {
      *
      * @param index the index
      * @return this builder
-     * @since 0.4.0
      */
     public EntityBuilder<E> index(Index<?, ?> index) {
         indices.add((IndexSpec<?, ?>) Objects.requireNonNull(index));
@@ -222,7 +214,6 @@ public final class EntityBuilder<E> {
      * @param kind its declarations as they are now. Versions, limits and further kinds belong on this builder
      * @return this builder
      * @throws IllegalArgumentException if the name is invalid, a command has no fold, or one belongs to two kinds
-     * @since 0.4.0
      */
     public EntityBuilder<E> kind(String name, EntityBuilder<?> kind) {
         return kind(name, name, kind);
@@ -237,7 +228,6 @@ public final class EntityBuilder<E> {
      * @param kind its declarations
      * @return this builder
      * @throws IllegalArgumentException as described for {@link #kind(String, EntityBuilder)}
-     * @since 0.5.0
      */
     public EntityBuilder<E> kind(String name, String storedName, EntityBuilder<?> kind) {
         Kinds.requireName("kind", name);
@@ -262,7 +252,6 @@ public final class EntityBuilder<E> {
      *
      * @param storedName the name that the table had first
      * @return this builder
-     * @since 0.5.0
      */
     public EntityBuilder<E> droppingTable(String storedName) {
         Kinds.requireName("table", storedName);
@@ -275,7 +264,6 @@ public final class EntityBuilder<E> {
      *
      * @param storedName the name that the kind had first
      * @return this builder
-     * @since 0.5.0
      */
     public EntityBuilder<E> droppingKind(String storedName) {
         Kinds.requireName("kind", storedName);
@@ -325,7 +313,6 @@ public final class EntityBuilder<E> {
      * @param <Q> the type of the query
      * @return this builder
      * @throws IllegalArgumentException if the class already has a function, or is abstract
-     * @since 0.4.0
      */
     public <R, Q extends Query<R>> EntityBuilder<E> answeringRows(
             Class<Q> type, Function<? super Q, String> key, Rows.Reader<E, Q, R> answer) {
@@ -363,7 +350,6 @@ public final class EntityBuilder<E> {
      * @param <Q> the type of the query
      * @return this builder
      * @throws IllegalArgumentException if the class already has a function, or is abstract
-     * @since 0.4.0
      */
     public <T, R, Q extends Query<R>> EntityBuilder<E> pagingRows(
             Class<Q> type, Function<? super Q, RowRange<T>> range, BiFunction<RowPage<T>, Q, R> answer) {
@@ -382,7 +368,6 @@ public final class EntityBuilder<E> {
      * @param <Q> the type of the query
      * @return this builder
      * @throws IllegalArgumentException if the class already has a function, or is abstract
-     * @since 0.6.0
      */
     public <R, Q extends Query<R>> EntityBuilder<E> counting(
             Class<Q> type, Function<? super Q, ? extends RowRange<?>> range, BiFunction<RowCount, Q, R> answer) {
@@ -409,7 +394,6 @@ public final class EntityBuilder<E> {
      * @param time how long an event is kept
      * @param bytes the maximum size of the events of one group or shard
      * @return this builder
-     * @since 0.4.0
      */
     public EntityBuilder<E> publishing(Class<?> type, Duration time, long bytes) {
         options().publishing(type, time, bytes);
@@ -445,7 +429,6 @@ public final class EntityBuilder<E> {
      *
      * @param time how long idempotency keys are kept
      * @return this builder
-     * @since 0.4.0
      */
     public EntityBuilder<E> retainingKeys(Duration time) {
         options().retainingKeys(time);
@@ -456,7 +439,6 @@ public final class EntityBuilder<E> {
      * See {@link StateMachine.Builder#refusingKeysWhenFull}.
      *
      * @return this builder
-     * @since 0.4.0
      */
     public EntityBuilder<E> refusingKeysWhenFull() {
         options().refusingKeysWhenFull();

@@ -12,7 +12,6 @@ package io.murmuration.machine;
  * @param <S> the type of the state, an immutable value
  * @param <C> the type of the command
  * @param <R> the type of the reply
- * @since 0.1.0
  */
 @FunctionalInterface
 public interface Fold<S, C, R> {

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of a row or entity
  * @param <V> the type of the indexed value
- * @since 0.4.0
  */
 public interface Index<T, V> {
     /**
@@ -53,8 +52,6 @@ public interface Index<T, V> {
     /**
      * {@return this index, ordered by {@linkplain EntityBuilder#partitionedAt partition} before value} Read it with
      * {@link RowRange#in}. It is another index than the one without this call, so a running service builds it again.
-     *
-     * @since 0.5.0
      */
     default Index<T, V> perPartition() {
         throw new UnsupportedOperationException("Create indices with Index.of or Table.index.");

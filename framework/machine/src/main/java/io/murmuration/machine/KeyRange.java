@@ -10,7 +10,6 @@ import java.util.Optional;
  * @param from the lowest key
  * @param until the first key after the range, or empty if there is no upper bound
  * @param limit the most entities in one page; a limit above {@link #LIMIT_MAX} becomes that
- * @since 0.3.0
  */
 public record KeyRange(String from, Optional<String> until, int limit) {
     /** The most entities in one page. */

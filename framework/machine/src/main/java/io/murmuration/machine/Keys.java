@@ -4,11 +4,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The rule for idempotency keys. Below feature level 5, it also applies to the keys of timers and effects.
- *
- * @since 0.2.0
- */
+/** The rule for idempotency keys. Below feature level 5, it also applies to the keys of timers and effects. */
 public final class Keys {
     /** The maximum length of a key, in characters. */
     public static final int LENGTH_MAX = 256;
@@ -28,7 +24,6 @@ public final class Keys {
      * @param header the header's value
      * @return those of the value, the bare key and the quoted key that are {@linkplain #isValid valid}, in this order
      *     and without duplicates
-     * @since 0.4.0
      */
     public static List<String> spellings(String header) {
         return HeaderSpellings.of(header).filter(Keys::isValid).distinct().toList();
@@ -45,7 +40,6 @@ public final class Keys {
      * @param spellings one to three, as from {@link #spellings}
      * @return the key, in which the noncharacter U+FDD0 encloses and separates the spellings
      * @throws IllegalArgumentException if there are none or too many, or one is invalid
-     * @since 0.4.0
      */
     public static String anyOf(List<String> spellings) {
         if (spellings.isEmpty() || spellings.size() > 3) {
@@ -66,7 +60,6 @@ public final class Keys {
      *
      * @param key the key
      * @return whether it has 1 to {@link #LENGTH_MAX} characters, and is valid Unicode
-     * @since 0.3.0
      */
     public static boolean isValid(@Nullable String key) {
         return key != null && !key.isEmpty() && key.length() <= LENGTH_MAX && unpairedSurrogate(key) < 0;
@@ -79,7 +72,6 @@ public final class Keys {
      * @param fold runs on this thread
      * @param <T> the type of its result
      * @return its result
-     * @since 0.3.0
      */
     public static <T> T restricted(Supplier<T> fold) {
         Boolean before = RESTRICTED.get();

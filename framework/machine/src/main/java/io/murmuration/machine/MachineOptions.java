@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  *     0.4.0)
  * @param refusesKeys whether a new key is refused when it would drop another early (since 0.4.0)
  * @param publishing the type and retention of events, or null if the machine has no feed (since 0.4.0)
- * @since 0.2.0
  */
 public record MachineOptions(
         boolean rejectsOnException,
@@ -47,7 +46,6 @@ public record MachineOptions(
      * @param version the highest machine version
      * @param upgrade creates the command of a migration, or null
      * @param entities whether the state is {@link Entities}
-     * @since 0.3.0
      */
     public MachineOptions(
             boolean rejectsOnException,
@@ -101,7 +99,6 @@ public record MachineOptions(
      * @param type the type of all events
      * @param time how long an event is kept, measured in {@link Meta#elapsed}
      * @param bytes the maximum size of the events of one group or shard
-     * @since 0.4.0
      */
     public record Publishing(Class<?> type, Duration time, long bytes) {
         /** Checks the ranges. */
@@ -120,7 +117,6 @@ public record MachineOptions(
      *
      * @param effects their maximum number
      * @param bytes their maximum size
-     * @since 0.2.0
      */
     public record Backlog(int effects, long bytes) {
         /** 100,000 effects and 64 MiB. */
@@ -140,7 +136,6 @@ public record MachineOptions(
      *
      * @param time how long a key is kept, measured in {@link Meta#elapsed}
      * @param bytes the maximum size of all keys and their replies
-     * @since 0.2.0
      */
     public record Retention(Duration time, long bytes) {
         /** 24 hours and 64 MiB. */
@@ -158,11 +153,7 @@ public record MachineOptions(
         }
     }
 
-    /**
-     * Creates the command that migrates the state to a new machine version.
-     *
-     * @since 0.2.0
-     */
+    /** Creates the command that migrates the state to a new machine version. */
     @FunctionalInterface
     public interface Upgrade {
         /**

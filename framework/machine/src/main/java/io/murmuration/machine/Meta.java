@@ -33,7 +33,6 @@ import java.util.UUID;
  *     It is empty for timers, sent commands, answers and Java clients, and below feature level 7 (since 0.5.0)
  * @param step 0 in the entry's own fold, and counts from 1 in those that it {@linkplain Rows#call calls}. Each step has
  *     its own ids and random numbers (since 0.5.0)
- * @since 0.1.0
  */
 public record Meta(
         long index,
@@ -47,11 +46,7 @@ public record Meta(
         int step) {
     private static final UUID NO_GROUP = new UUID(0, 0);
 
-    /**
-     * Accepts a null group and caller, which a value that was stored without them is decoded with.
-     *
-     * @since 0.2.0
-     */
+    /** Accepts a null group and caller, which a value that was stored without them is decoded with. */
     public Meta {
         group = Objects.requireNonNullElse(group, NO_GROUP);
         caller = Objects.requireNonNullElse(caller, Optional.empty());
@@ -67,7 +62,6 @@ public record Meta(
      * @param group the id of the group
      * @param version the machine version
      * @param stamp the leader's clock
-     * @since 0.3.0
      */
     public Meta(long index, long term, Instant time, Duration elapsed, UUID group, int version, long stamp) {
         this(index, term, time, elapsed, group, version, stamp, Optional.empty(), 0);
@@ -82,7 +76,6 @@ public record Meta(
      * @param elapsed the elapsed log time
      * @param group the id of the group
      * @param version the machine version
-     * @since 0.2.0
      */
     public Meta(long index, long term, Instant time, Duration elapsed, UUID group, int version) {
         this(index, term, time, elapsed, group, version, 0);
@@ -104,7 +97,6 @@ public record Meta(
      * {@return a copy with a caller, for a test that applies a command itself}
      *
      * @param name the caller's name
-     * @since 0.5.0
      */
     public Meta withCaller(String name) {
         return new Meta(index, term, time, elapsed, group, version, stamp, Optional.of(name), step);
@@ -116,7 +108,6 @@ public record Meta(
      * waits out a smaller step, such as the difference between two leaders.
      *
      * @return the same instant on every node and at every replay; in streams and below feature level 4, {@link #time}
-     * @since 0.6.0
      */
     public Instant clock() {
         return stamp == 0 ? time : Instant.ofEpochMilli(stamp);
@@ -127,7 +118,6 @@ public record Meta(
      * secret.
      *
      * @return the same as {@code id(0)}
-     * @since 0.2.0
      */
     public UUID id() {
         return id(0);
@@ -138,7 +128,6 @@ public record Meta(
      *
      * @param number selects the id; effects use the negative numbers, starting with -1
      * @return an id that is the same on every node and at every replay
-     * @since 0.2.0
      */
     public UUID id(int number) {
         ByteBuffer name = ByteBuffer.allocate(4 * Long.BYTES + (step == 0 ? 1 : 2) * Integer.BYTES)
@@ -156,7 +145,6 @@ public record Meta(
      * sequences. The numbers are no secret.
      *
      * @return a generator that produces the same numbers on every node, at every replay and on every JDK
-     * @since 0.3.0
      */
     public Random newRandom() {
         return new EntryRandom(group, index, term, step);

@@ -10,7 +10,6 @@ import java.util.Optional;
  * @param entries the entities, in the order of their keys
  * @param next the key at which the next page begins, or empty if the range ends here
  * @param <E> the type of an entity
- * @since 0.3.0
  */
 public record Page<E>(List<Entry<E>> entries, Optional<String> next) {
     /** Copies the list. */
@@ -24,7 +23,6 @@ public record Page<E>(List<Entry<E>> entries, Optional<String> next) {
      * @param key the key
      * @param entity the entity
      * @param <E> the type of the entity
-     * @since 0.3.0
      */
     public record Entry<E>(String key, E entity) {}
 }

@@ -11,6 +11,5 @@ package io.murmuration.machine;
  * <p>Queries and their replies are encoded like commands, and their types are checked when the group starts.
  *
  * @param <R> the type of the reply
- * @since 0.1.0
  */
 public interface Query<R> {}

@@ -9,6 +9,5 @@ package io.murmuration.machine;
  * }</pre>
  *
  * @param <E> a record, an enum or a sealed interface
- * @since 0.2.0
  */
 public interface Rejects<E> {}

@@ -4,7 +4,6 @@ package io.murmuration.machine;
  * A value that carries a command from one group to another.
  *
  * @param <C> the type of the carried command
- * @since 0.2.0
  * @deprecated Moved to {@link io.murmuration.machine.spi.Relayed}.
  */
 @Deprecated(since = "0.3.0")

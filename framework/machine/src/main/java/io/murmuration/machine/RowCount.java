@@ -5,7 +5,6 @@ package io.murmuration.machine;
  *
  * @param value that number, or a lower bound of it
  * @param exact false if counting has stopped at its limit, so that the range has more rows
- * @since 0.6.0
  */
 public record RowCount(long value, boolean exact) {
     /** The most rows that one group or shard counts. */

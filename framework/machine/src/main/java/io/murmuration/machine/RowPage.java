@@ -11,7 +11,6 @@ import java.util.Optional;
  * @param next the position at which the next page begins, which needs no escaping in a URL; empty if the range ends
  *     here
  * @param <T> the type of a row
- * @since 0.4.0
  */
 public record RowPage<T>(List<Entry<T>> entries, Optional<String> next) {
     /** Copies the list. */
@@ -31,7 +30,6 @@ public record RowPage<T>(List<Entry<T>> entries, Optional<String> next) {
      * @param key the key of the row; in an index of entities, that of the entity again
      * @param value the row
      * @param <T> the type of the row
-     * @since 0.4.0
      */
     public record Entry<T>(String entity, String key, T value) {}
 }

@@ -7,7 +7,6 @@ import java.util.Optional;
  * bound, limit or position refuses the query or command that uses it. Immutable, and not for applications to implement.
  *
  * @param <T> the type of a row
- * @since 0.4.0
  */
 public interface RowRange<T> {
     /** {@return this range from its last row to its first} */
@@ -19,7 +18,6 @@ public interface RowRange<T> {
      * {@link Index#perPartition}, or be {@link Table#all}.
      *
      * @param partition the part of the keys before the {@linkplain EntityBuilder#partitionedAt separator}
-     * @since 0.5.0
      */
     default RowRange<T> in(String partition) {
         throw new UnsupportedOperationException("Create ranges with the methods of Table or Index.");

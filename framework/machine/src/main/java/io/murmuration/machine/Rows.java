@@ -11,8 +11,6 @@ import java.util.Optional;
  * The folds and queries that it calls share these limits, and their entities count too. It may call 100 commands in
  * all, nested 8 deep. Beyond that, or if any other call here fails, the command or query is refused, even if it catches
  * the exception.
- *
- * @since 0.4.0
  */
 public interface Rows {
     /**
@@ -41,7 +39,6 @@ public interface Rows {
      * @param limit where to stop, from 1; one above {@link RowCount#LIMIT_MAX} becomes that. A range of a table also
      *     stops after 64 MiB of rows
      * @return the count, which includes this fold's changes to rows
-     * @since 0.6.0
      */
     default RowCount count(RowRange<?> range, int limit) {
         throw new UnsupportedOperationException("These rows cannot be counted.");
@@ -89,7 +86,6 @@ public interface Rows {
      *     running
      * @param <R> the type of the reply
      * @return the reply or the rejection
-     * @since 0.5.0
      */
     default <R> Answer<R> call(Command<R> command) {
         throw new UnsupportedOperationException("These rows cannot reach other entities.");
@@ -106,7 +102,6 @@ public interface Rows {
      * @param command a command as for {@link #call}
      * @param <R> the type of the reply
      * @return the reply or the rejection
-     * @since 0.6.0
      */
     default <R> Answer<R> tryCall(Command<R> command) {
         throw new UnsupportedOperationException("These rows cannot reach other entities.");
@@ -119,7 +114,6 @@ public interface Rows {
      *     whose fold is running
      * @param <R> the type of the reply
      * @return the reply
-     * @since 0.5.0
      */
     default <R> R query(Query<R> query) {
         throw new UnsupportedOperationException("These rows cannot reach other entities.");
@@ -129,8 +123,6 @@ public interface Rows {
      * Keeps all of this fold's changes to rows even if it rejects its command, like its entity and its actions. Below
      * feature level 7, a command that depends on this is refused. It has no effect in a fold that is called, or has
      * {@linkplain #call called} a command.
-     *
-     * @since 0.5.0
      */
     default void keepOnRejection() {}
 
@@ -138,8 +130,6 @@ public interface Rows {
      * Confirms that a rejection discards this fold's changes to rows, as it does by default. Without this call or
      * {@link #keepOnRejection}, the leader warns if such a rejection has actions or changes the entity. The last of
      * these calls counts.
-     *
-     * @since 0.5.0
      */
     default void discardOnRejection() {}
 
@@ -149,7 +139,6 @@ public interface Rows {
      * @param <E> the type of the entity
      * @param <C> the type of the command
      * @param <R> the type of the reply
-     * @since 0.4.0
      */
     @FunctionalInterface
     interface Fold<E, C, R> {
@@ -170,7 +159,6 @@ public interface Rows {
      * @param <E> the type of the entity
      * @param <Q> the type of the query
      * @param <R> the type of the reply
-     * @since 0.4.0
      */
     @FunctionalInterface
     interface Reader<E, Q, R> {

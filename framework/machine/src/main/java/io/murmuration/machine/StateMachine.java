@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * @param <S> the type of the state, an immutable value
- * @since 0.1.0
  */
 @SuppressWarnings({"InlineMeSuggester", "deprecation"}) // @InlineMe would add a dependency; EntityState is internal
 public final class StateMachine<S> {
@@ -119,7 +118,6 @@ public final class StateMachine<S> {
      * Returns the options that were set on the builder.
      *
      * @return the options, with defaults for those that were not set
-     * @since 0.2.0
      */
     public MachineOptions options() {
         return options;
@@ -236,11 +234,7 @@ public final class StateMachine<S> {
         return new StateMachine<>(this, initial, all, silent);
     }
 
-    /**
-     * {@return the operations for libraries that run this machine, or build on it}
-     *
-     * @since 0.3.0
-     */
+    /** {@return the operations for libraries that run this machine, or build on it} */
     public MachineSpi<S> spi() {
         return spi;
     }
@@ -378,7 +372,6 @@ public final class StateMachine<S> {
      * Builds a state machine from folds and query functions. Not thread-safe.
      *
      * @param <S> the type of the state
-     * @since 0.1.0
      */
     public static final class Builder<S> {
         private S initial;
@@ -482,7 +475,6 @@ public final class StateMachine<S> {
          * @param type a record, an enum, or a sealed interface of several
          * @return this builder
          * @throws IllegalArgumentException if the type is open to subclasses
-         * @since 0.2.0
          */
         public Builder<S> emitting(Class<?> type) {
             collect(type, effects, "effect");
@@ -502,7 +494,6 @@ public final class StateMachine<S> {
          * @return this builder
          * @throws IllegalArgumentException if the type is open to subclasses, a limit is out of range, or the machine
          *     already publishes another type
-         * @since 0.4.0
          */
         public Builder<S> publishing(Class<?> type, Duration time, long bytes) {
             collect(type, new HashSet<>(), "event");
@@ -514,11 +505,7 @@ public final class StateMachine<S> {
             return this;
         }
 
-        /**
-         * {@return the declarations for libraries that build on another machine}
-         *
-         * @since 0.3.0
-         */
+        /** {@return the declarations for libraries that build on another machine} */
         public MachineSpi.Builder<S> spi() {
             return (carrier, commands) -> {
                 if (!Relayed.class.isAssignableFrom(carrier)) {
@@ -549,7 +536,6 @@ public final class StateMachine<S> {
          * @param bytes their maximum size
          * @return this builder
          * @throws IllegalArgumentException if a limit is not positive
-         * @since 0.2.0
          */
         public Builder<S> limitingEffects(int count, long bytes) {
             backlog = new MachineOptions.Backlog(count, bytes);
@@ -564,7 +550,6 @@ public final class StateMachine<S> {
          * @param bytes the maximum size of keys and replies, 4 KiB to 1 GiB; beyond it the oldest are dropped early
          * @return this builder
          * @throws IllegalArgumentException if a value is out of range
-         * @since 0.2.0
          */
         public Builder<S> retainingKeys(Duration time, long bytes) {
             retention = new MachineOptions.Retention(time, bytes);
@@ -579,7 +564,6 @@ public final class StateMachine<S> {
          * @param time the time after a key's first use, measured in {@link Meta#elapsed}
          * @return this builder
          * @throws IllegalArgumentException if the time is out of range
-         * @since 0.4.0
          */
         public Builder<S> retainingKeys(Duration time) {
             retention = new MachineOptions.Retention(time, MachineOptions.Retention.DEFAULT.bytes());
@@ -593,7 +577,6 @@ public final class StateMachine<S> {
          * commands without a key still pass. The leader decides in a dry run, as for {@link #rejectingOnException}.
          *
          * @return this builder
-         * @since 0.4.0
          */
         public Builder<S> refusingKeysWhenFull() {
             refusesKeys = true;
@@ -611,7 +594,6 @@ public final class StateMachine<S> {
          * an upgrade command, which still stop the replicas of a plain state.
          *
          * @return this builder
-         * @since 0.2.0
          */
         public Builder<S> rejectingOnException() {
             rejectsOnException = true;
@@ -626,7 +608,6 @@ public final class StateMachine<S> {
          * @param highest the version, from 0
          * @return this builder
          * @throws IllegalArgumentException if the version is negative
-         * @since 0.2.0
          */
         public Builder<S> version(int highest) {
             if (highest < 0) {
@@ -643,7 +624,6 @@ public final class StateMachine<S> {
          * @param migration creates the command from the old and the new version
          * @return this builder
          * @throws IllegalArgumentException if the version is negative
-         * @since 0.2.0
          */
         public Builder<S> version(int highest, MachineOptions.Upgrade migration) {
             upgrade = Objects.requireNonNull(migration);
@@ -705,7 +685,6 @@ public final class StateMachine<S> {
          * @param families sealed interfaces, or the classes of single commands
          * @return the state machine
          * @throws IllegalArgumentException as described for {@link #covering(Class)}
-         * @since 0.2.0
          */
         public StateMachine<S> coveringAll(Collection<Class<?>> families) {
             Set<Class<?>> permitted = new LinkedHashSet<>();

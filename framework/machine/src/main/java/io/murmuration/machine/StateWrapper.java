@@ -4,7 +4,6 @@ package io.murmuration.machine;
  * A state that adds its own data to the state of another machine.
  *
  * @param <S> the type of the content
- * @since 0.2.0
  * @deprecated Moved to {@link io.murmuration.machine.spi.StateWrapper}.
  */
 @Deprecated(since = "0.3.0")

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * @param <T> the type of a row
- * @since 0.4.0
  */
 public interface Table<T> {
     /**
@@ -34,7 +33,6 @@ public interface Table<T> {
      * copied, and a rollback keeps working. Use the returned object everywhere.
      *
      * @param storedName its first name, also after further renames
-     * @since 0.5.0
      */
     default Table<T> formerly(String storedName) {
         throw new UnsupportedOperationException("Create a table with Table.of.");

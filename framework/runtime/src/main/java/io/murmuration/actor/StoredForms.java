@@ -36,8 +36,6 @@ import scala.jdk.javaapi.CollectionConverters;
  * Decodes stored journal records, snapshot headers and commands without a running group, for tools that inspect a
  * journal. Replicas never use it, because it loads the class that a stored manifest names. It decodes such a class only
  * if it is a {@link Command}. Thread-safe.
- *
- * @since 0.1.0
  */
 public final class StoredForms {
     private static final RecordSerializer RECORDS = new RecordSerializer();

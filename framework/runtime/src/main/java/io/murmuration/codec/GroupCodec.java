@@ -68,8 +68,6 @@ import org.slf4j.LoggerFactory;
  * serializer uses that serializer, and all others use {@code murmuration-cbor}. Java serialization is never used. Only
  * the group's own types are encoded or decoded, so bytes cannot cause a class to be loaded. Each encoded value is
  * decoded and compared, and rejected if it would change. Thread-safe.
- *
- * @since 0.2.0
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public class GroupCodec implements Codec {

@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records an application's calls in the registry of {@link io.murmuration.Murmuration#observeWith}. Thread-safe. Do not
  * implement it.
- *
- * @since 0.3.0
  */
 public interface CallObserver {
     /**

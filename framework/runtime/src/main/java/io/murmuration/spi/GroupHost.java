@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code contacts} supplies the names of a few nodes that are probably members, or none. It is called on
  * Murmuration's threads while no leader is known, so it must not block. Other nodes are asked in turn.
- *
- * @since 0.3.0
  */
 public interface GroupHost {
     /**
@@ -34,8 +32,6 @@ public interface GroupHost {
      * Like {@link #start}, for a group that may begin on this node alone and gain members by itself. If this node is
      * the only initial member and {@code murmuration.bootstrap-mode} is not set, it first listens for a few seconds,
      * and asks the nodes that contact it whether they have the group.
-     *
-     * @since 0.6.0
      */
     default <S> Replica<S> startGrowing(Group<S> group, Supplier<Collection<String>> contacts) {
         return start(group, contacts);
@@ -121,24 +117,16 @@ public interface GroupHost {
     /**
      * Sets whether this node keeps a group from raising its feature level or machine version, whether or not its
      * replica is running yet. A group without a level still activates its first one.
-     *
-     * @since 0.5.0
      */
     default void holdActivation(String group, boolean held) {}
 
     /**
      * Sets the message of the finding {@code NO_REDUNDANCY} that this node's replica of a group reports, or ends that
      * finding with null.
-     *
-     * @since 0.6.0
      */
     default void reportNoRedundancy(String group, @Nullable String message) {}
 
-    /**
-     * {@return whether this node reports that it is starved of CPU, so that it should not be given leaderships}
-     *
-     * @since 0.4.0
-     */
+    /** {@return whether this node reports that it is starved of CPU, so that it should not be given leaderships} */
     default boolean isStarved() {
         return false;
     }
@@ -146,18 +134,12 @@ public interface GroupHost {
     /**
      * {@return whether this node should be given leaderships} It should not while it is starved, while its disk is
      * full, or for a while after it has stalled as a leader.
-     *
-     * @since 0.6.0
      */
     default boolean isFitToLead() {
         return !isStarved();
     }
 
-    /**
-     * {@return the memory for HTTP bodies, or null if this node has no budget for them}
-     *
-     * @since 0.4.0
-     */
+    /** {@return the memory for HTTP bodies, or null if this node has no budget for them} */
     default @Nullable HttpMemory httpMemory() {
         return null;
     }
@@ -166,7 +148,6 @@ public interface GroupHost {
      * Checks the settings that a replica of this group needs, for code that starts it later in the background.
      *
      * @throws IllegalArgumentException if {@link #join} would refuse the group for its types or this node's settings
-     * @since 0.4.0
      */
     default void requireStartable(Group<?> group) {}
 }

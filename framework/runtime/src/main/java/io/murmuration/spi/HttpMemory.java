@@ -1,10 +1,6 @@
 package io.murmuration.spi;
 
-/**
- * The part of a node's memory budget for the bodies of HTTP requests and responses. Thread-safe.
- *
- * @since 0.4.0
- */
+/** The part of a node's memory budget for the bodies of HTTP requests and responses. Thread-safe. */
 public interface HttpMemory {
 
     /** {@return how many bytes all bodies may take now} */

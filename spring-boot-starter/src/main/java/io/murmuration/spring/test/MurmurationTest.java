@@ -16,8 +16,6 @@ import org.springframework.context.annotation.Import;
  * {@code MurmurationNode} is refused.
  *
  * <p>To set an attribute of {@code SpringBootTest}, add that annotation too.
- *
- * @since 0.3.0
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -12,8 +12,6 @@ import java.util.Arrays;
  *
  * <p>Omit entries that apply no command: a leader's first entry, the opening of a session, and a retry that was
  * answered from the session's reply cache.
- *
- * @since 0.1.0
  */
 public final class AppliedLog {
     private long[] indices = new long[16];

@@ -25,8 +25,6 @@ import org.pcollections.TreePMap;
  * <p>A rejection is an answer, {@code {"rejected":"insufficient-funds"}}, and must match the state:
  * {@code no-such-account}, {@code insufficient-funds} or {@code balance-overflow}. Payment ids are not modelled, since
  * an operation takes effect once: a retry is part of the operation that it retries.
- *
- * @since 0.1.0
  */
 public final class BankModel implements Model<PSortedMap<String, Long>> {
     private static final String ALL = "bank";

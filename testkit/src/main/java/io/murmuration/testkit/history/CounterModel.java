@@ -9,8 +9,6 @@ import java.util.Optional;
  *   <li>{@code add}: the input is an integer, and the output is the new sum
  *   <li>{@code read}: the output is the sum
  * </ul>
- *
- * @since 0.1.0
  */
 public final class CounterModel implements Model<Long> {
     /** Creates the model. */

@@ -16,7 +16,6 @@ import java.util.List;
  * the run as unknown. Each group has its own log and needs its own history.
  *
  * @param operations the operations
- * @since 0.1.0
  */
 public record History(List<Operation> operations) {
     /** Copies the list. */

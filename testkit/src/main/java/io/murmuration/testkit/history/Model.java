@@ -10,7 +10,6 @@ import java.util.Optional;
  * and much faster, because linearizability is a local property (Herlihy and Wing 1990, theorem 1).
  *
  * @param <S> the state of one object: an immutable value with {@code equals}, {@code hashCode} and {@code toString}
- * @since 0.1.0
  */
 public interface Model<S> {
     /**

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  *     is unknown
  * @param status the outcome as known to the client
  * @param index the log index at which it took effect or read the state; 0 if unknown
- * @since 0.1.0
  */
 public record Operation(
         String client,

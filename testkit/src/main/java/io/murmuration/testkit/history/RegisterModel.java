@@ -13,8 +13,6 @@ import java.util.Optional;
  *   <li>{@code cas}: the input is {@code {"from":1,"to":2}}; the output is {@code true} if the value was {@code from}
  *       and is now {@code to}, and {@code false} if it was different and is unchanged
  * </ul>
- *
- * @since 0.1.0
  */
 public final class RegisterModel implements Model<JsonNode> {
     /** Creates the model. */

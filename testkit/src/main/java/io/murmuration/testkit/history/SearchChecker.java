@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The time grows with the number of concurrent operations, exponentially at worst (the problem is NP-complete:
  * Gibbons and Korach 1997), and only slightly with the length of the history. {@link WitnessChecker} has no such worst
  * case. The check runs on the calling thread and has no side effects.
- *
- * @since 0.1.0
  */
 public final class SearchChecker {
     private static final int LAST_SHOWN = 5;

@@ -9,7 +9,6 @@ import java.util.List;
  * @param explanation a description of the violations and their operations, of what remains undecided, or of how much
  *     was checked
  * @param undecided the partitions that were not decided, sorted; never empty if the kind is {@link Kind#UNDECIDED}
- * @since 0.1.0
  */
 public record Verdict(Kind kind, String explanation, List<String> undecided) {
     /** The three verdicts. */

@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * write cannot be determined. A partition with such a write, or with an answer that has no index, is not replayed: the
  * verdict is UNDECIDED and lists it for {@link SearchChecker}. The check runs on the calling thread and has no side
  * effects.
- *
- * @since 0.1.0
  */
 public final class WitnessChecker {
     private WitnessChecker() {}

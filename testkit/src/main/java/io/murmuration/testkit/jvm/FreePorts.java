@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * Finds free ports on 127.0.0.1. They lie below the ephemeral port range, so an outgoing connection cannot take one
  * before a child binds it or while a killed child is down. A JVM never returns the same port twice, nor one that
  * another running JVM has returned. Thread-safe.
- *
- * @since 0.1.0
  */
 public final class FreePorts {
     private static final Path EPHEMERAL = Path.of("/proc/sys/net/ipv4/ip_local_port_range");

@@ -13,8 +13,6 @@ import java.util.function.Function;
  * The child's side of a {@link JvmNode}. It reports readiness to the parent, answers requests from standard input, and
  * halts the JVM as soon as the parent's exit closes that input. The child may print other output, as long as it prints
  * whole lines. Thread-safe.
- *
- * @since 0.1.0
  */
 public final class JvmChild {
     /** The exit code of a child whose parent has exited. */

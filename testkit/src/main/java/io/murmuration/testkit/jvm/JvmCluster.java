@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  *     });
  * }
  * }</pre>
- *
- * @since 0.1.0
  */
 public final class JvmCluster implements AutoCloseable {
     /** A small heap and a fast start: tests start many JVMs, and none runs long enough to benefit from C2. */
@@ -131,7 +129,6 @@ public final class JvmCluster implements AutoCloseable {
      *
      * @return the same network on each call
      * @throws IllegalStateException if the first call comes after a node was started, or the cluster is closed
-     * @since 0.2.0
      */
     public synchronized JvmNetwork network() {
         if (network == null) {

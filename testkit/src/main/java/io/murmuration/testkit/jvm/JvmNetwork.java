@@ -17,8 +17,6 @@ import java.util.List;
  * data, end of stream, reset or refusal crosses it, and connection attempts hang. Healing delivers what was held, in
  * order. A method throws {@link IllegalArgumentException} and changes nothing if it is given an unknown node.
  * Thread-safe.
- *
- * @since 0.2.0
  */
 public final class JvmNetwork {
     private static final Duration DELAY_MAX = Duration.ofHours(1);
@@ -130,7 +128,6 @@ public final class JvmNetwork {
      * @param from the sender
      * @param to the receiver, which must be another node
      * @param bytesPerSecond at least 1
-     * @since 0.4.0
      */
     public void throttle(String from, String to, long bytesPerSecond) {
         if (bytesPerSecond < 1) {

@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A child JVM that can be restarted with the same directory and arguments after it was stopped or killed. Created by
  * {@link JvmCluster#node}. Thread-safe.
- *
- * @since 0.1.0
  */
 public final class JvmNode {
     private final JvmCluster cluster;
@@ -66,7 +64,6 @@ public final class JvmNode {
      *
      * @param entries as for {@code java -cp}; null for the class path of this JVM
      * @return this node
-     * @since 0.2.0
      */
     public synchronized JvmNode classPath(@Nullable String entries) {
         classPath = entries;

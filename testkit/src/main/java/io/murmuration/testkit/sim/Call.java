@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  *     0.2.0)
  * @param rejection the value of a typed rejection, or null (since 0.2.0)
  * @param query the query, or null for a command or a read of the whole state (since 0.3.0)
- * @since 0.1.0
  */
 public record Call(
         String group,
@@ -46,11 +45,7 @@ public record Call(
         @Nullable Object rejection,
         @Nullable Query<?> query) {
 
-    /**
-     * Creates a call without a query.
-     *
-     * @since 0.2.0
-     */
+    /** Creates a call without a query. */
     public Call(
             String group,
             int caller,

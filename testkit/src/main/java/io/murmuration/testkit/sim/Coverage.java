@@ -17,7 +17,6 @@ import io.murmuration.testkit.sim.check.ManagedTally.Counted;
  * @param keysRefused the calls that were refused because another command had their key
  * @param versionsActivated the activations of a machine version
  * @param successions the restores and recoveries that carried timers, effects or keys into a new group
- * @since 0.2.0
  */
 public record Coverage(
         long timersFired,

@@ -3,8 +3,6 @@ package io.murmuration.testkit.sim;
 /**
  * The faults, admin operations and configuration variants of a simulation run. The seed determines which of them occur,
  * and how often.
- *
- * @since 0.1.0
  */
 public enum Fault {
     /** A message between nodes is lost. */
@@ -77,134 +75,74 @@ public enum Fault {
     /**
      * Not a fault: nodes restart with builds that allow a higher or lower feature level, until all allow the higher
      * one. They also mix the releases of {@link SimulatedCluster#upgradingTo}.
-     *
-     * @since 0.2.0
      */
     UPGRADE,
-    /**
-     * Not a fault: snapshots pause the applying of commands, as they do for a state with mutable collections.
-     *
-     * @since 0.2.0
-     */
+    /** Not a fault: snapshots pause the applying of commands, as they do for a state with mutable collections. */
     MUTABLE_STATE,
     /**
      * Not a fault: a new group activates the latest feature level. Otherwise it uses only the protocol of level 0,
      * unless its state machine needs more.
-     *
-     * @since 0.2.0
      */
     LATEST_LEVEL,
-    /**
-     * After the main run, and without affecting its history: a node is restored from an older copy of its disk.
-     *
-     * @since 0.2.0
-     */
+    /** After the main run, and without affecting its history: a node is restored from an older copy of its disk. */
     RESTORE_FROM_COPY,
-    /**
-     * After the main run: a minority loses its disks and bootstraps a second group while the others are down.
-     *
-     * @since 0.2.0
-     */
+    /** After the main run: a minority loses its disks and bootstraps a second group while the others are down. */
     WIPED_FOUNDER,
-    /**
-     * After the main run: the group is deleted while members crash or are down.
-     *
-     * @since 0.2.0
-     */
+    /** After the main run: the group is deleted while members crash or are down. */
     DELETE_GROUP,
-    /**
-     * The memory that the groups of a node share is scarce, so they evict early, and refuse requests and new data.
-     *
-     * @since 0.2.0
-     */
+    /** The memory that the groups of a node share is scarce, so they evict early, and refuse requests and new data. */
     SCARCE_MEMORY,
-    /**
-     * Not a fault: nodes compare the members' states, as {@code ReplicaAdmin.verify} does.
-     *
-     * @since 0.2.0
-     */
+    /** Not a fault: nodes compare the members' states, as {@code ReplicaAdmin.verify} does. */
     VERIFY,
-    /**
-     * After the main run: a backup is restored into a new group, while members of the old one may keep running.
-     *
-     * @since 0.2.0
-     */
+    /** After the main run: a backup is restored into a new group, while members of the old one may keep running. */
     RESTORE_BACKUP,
-    /**
-     * After the main run: the group is recovered from one survivor, and its old members may return.
-     *
-     * @since 0.2.0
-     */
+    /** After the main run: the group is recovered from one survivor, and its old members may return. */
     LOST_MAJORITY,
-    /**
-     * The receiver of effects is slow, fails, hangs, or performs an effect and loses the acknowledgement.
-     *
-     * @since 0.2.0
-     */
+    /** The receiver of effects is slow, fails, hangs, or performs an effect and loses the acknowledgement. */
     UNRELIABLE_RECEIVER,
     /**
      * Not a fault: replicas start as with {@code Murmuration.create} and {@code join}, with contacts that may be wrong.
      * Only in runs that allow at most ten kinds of fault.
-     *
-     * @since 0.2.0
      */
     PLACED,
-    /**
-     * Only in a sharded service: a second process with an empty disk starts under the name of a running node.
-     *
-     * @since 0.3.0
-     */
+    /** Only in a sharded service: a second process with an empty disk starts under the name of a running node. */
     SECOND_PROCESS,
     /**
      * Not a fault: nodes are in three zones, with round trips of up to a twelfth of the election timeout between them.
-     *
-     * @since 0.3.0
      */
     DISTANCE,
 
     /**
      * Only in one group of entities: a table on disk or its checkpoint is corrupted, so the replica refills from
      * another member.
-     *
-     * @since 0.3.0
      */
     DAMAGED_TABLE,
     /**
      * Links are cut in one or both directions, links and disks become slow, and nodes die, one after another and
      * without healing. Callers that reach a healthy majority must be served meanwhile. Such a run has at least three
      * nodes, no other faults, and lasts for at least 40 election timeouts.
-     *
-     * @since 0.4.0
      */
     LASTING_FAULTS,
     /**
      * Not a fault: an operator restarts or upgrades each node that {@code ok-to-stop} allows, and drains the nodes of a
      * service. No call may take longer than two election timeouts. Such a run has at least three nodes, no fault
      * meanwhile, and lasts for at least 40 election timeouts.
-     *
-     * @since 0.4.0
      */
     PLANNED_WORK,
     /**
      * Not a fault, and only in runs that name it: an operator purges the group or service. After each success, no
      * member's disk may have a log entry, a snapshot or a replaced row from before.
-     *
-     * @since 0.4.0
      */
     PURGE,
 
     /**
      * Only without sharding, and for a workload that does not receive its calls: for six election timeouts, folds and
      * reads are slow, and additional callers offer two to five times the group's capacity.
-     *
-     * @since 0.5.0
      */
     OVERLOAD,
     /**
      * Not a fault, and only in runs that name it: in some of them, an operator holds and releases timers, effects and
      * projections. No work may start after a confirmed hold, and all must run after the release.
-     *
-     * @since 0.6.0
      */
     HOLD
 }

@@ -28,7 +28,6 @@ import java.util.Map;
  * @param coverage how often the run exercised timers, effects and idempotency keys (since 0.2.0)
  * @param unevaluatedChecks a sentence for each {@code always}, {@code atEnd} or {@code handling} function that was
  *     never called, and so could not fail (since 0.4.0)
- * @since 0.1.0
  */
 public record Report(
         long seed,
@@ -102,11 +101,7 @@ public record Report(
                 Coverage.NONE);
     }
 
-    /**
-     * {@return how often a replica became quiescent, in runs with several groups}
-     *
-     * @since 0.3.0
-     */
+    /** {@return how often a replica became quiescent, in runs with several groups} */
     public long quiescences() {
         return dozes;
     }
@@ -122,11 +117,7 @@ public record Report(
         return dozes;
     }
 
-    /**
-     * {@return how often a quiescent replica was notified that a node it relied on was unreachable}
-     *
-     * @since 0.3.0
-     */
+    /** {@return how often a quiescent replica was notified that a node it relied on was unreachable} */
     public long peerTimeouts() {
         return silences;
     }

@@ -64,7 +64,6 @@ import org.slf4j.LoggerFactory;
  * entity by entity, so a workload with few keys runs faster.
  *
  * @param <S> the type of the state; it needs an {@code equals} that compares contents
- * @since 0.1.0
  */
 public final class SimulatedCluster<S> {
     private static final Logger LOG = LoggerFactory.getLogger(SimulatedCluster.class);
@@ -157,7 +156,6 @@ public final class SimulatedCluster<S> {
      * @param <S> the type of one shard's state
      * @return a cluster that has not run yet
      * @throws IllegalArgumentException if the service has more than 32 shards
-     * @since 0.3.0
      */
     public static <S> SimulatedCluster<S> of(ShardedGroup<S> service) {
         require(
@@ -179,7 +177,6 @@ public final class SimulatedCluster<S> {
      * @param holds receives the state of each shard, by its number
      * @return a copy with the additional invariant
      * @throws IllegalArgumentException if this cluster runs no sharded service
-     * @since 0.3.0
      */
     public SimulatedCluster<S> atEnd(String what, Predicate<? super List<S>> holds) {
         require(service != null, "atEnd needs a sharded service. For one group, use always.");
@@ -193,7 +190,6 @@ public final class SimulatedCluster<S> {
      *
      * @param through the codec, for example from {@link io.murmuration.Murmuration#codec}
      * @return a copy with that codec
-     * @since 0.2.0
      */
     public SimulatedCluster<S> encoding(Codec through) {
         return changed(copy -> copy.codec = release -> through);
@@ -203,7 +199,6 @@ public final class SimulatedCluster<S> {
      * Turns off the encoding checks. Runs are faster, but do not detect a value that encoding would change.
      *
      * @return a copy without a codec
-     * @since 0.2.0
      */
     public SimulatedCluster<S> withoutEncoding() {
         return changed(copy -> copy.codec = null);
@@ -252,7 +247,6 @@ public final class SimulatedCluster<S> {
      * @param count 0 or more
      * @return a copy with that many waiting callers
      * @throws IllegalArgumentException if the count is negative, or this is not a sharded service
-     * @since 0.3.0
      */
     public SimulatedCluster<S> waiters(int count) {
         require(count >= 0, "The number of waiters must not be negative, but is " + count + ".");
@@ -364,7 +358,6 @@ public final class SimulatedCluster<S> {
      * @param <E> the type of the effects
      * @return a copy with the handler
      * @throws IllegalArgumentException if the last release declares no such effect, or it has a handler already
-     * @since 0.2.0
      */
     public <E> SimulatedCluster<S> handling(Class<E> type, EffectHandler<? super E> handler) {
         Group<?> group =
@@ -378,7 +371,6 @@ public final class SimulatedCluster<S> {
      *
      * @param key returns a command's key, or null for none. It may use only the given source of randomness
      * @return a copy with these keys
-     * @since 0.2.0
      */
     public SimulatedCluster<S> keyed(BiFunction<RandomGenerator, Command<?>, @Nullable String> key) {
         return changed(copy -> copy.keys = key);
@@ -391,7 +383,6 @@ public final class SimulatedCluster<S> {
      * @param release folds like the earlier releases at their machine versions, except where those throw. The folds of
      *     entities may differ, because their results are logged
      * @return a copy with the additional release
-     * @since 0.2.0
      */
     public SimulatedCluster<S> upgradingTo(StateMachine<S> release) {
         require(service == null, "Releases are mixed only in one group. Simulate the machine without its service.");
@@ -449,7 +440,6 @@ public final class SimulatedCluster<S> {
      * @throws Violation if a run fails, or with the invariant {@code UNEVALUATED} if a check is among the
      *     {@link Report#unevaluatedChecks} of every run
      * @throws IllegalArgumentException if the range is empty
-     * @since 0.4.0
      */
     public Report runSeeds(long from, long to, LongFunction<? extends Workload> workloads) {
         require(from <= to, "A range of seeds has the lower number first, not " + from + " to " + to + ".");

@@ -3,8 +3,6 @@ package io.murmuration.testkit.sim;
 /**
  * A simulation run violated an invariant, or the group did not recover after the faults. The message gives the seed,
  * the step, the invariant with its section of the Raft paper, and the last events.
- *
- * @since 0.1.0
  */
 public final class Violation extends AssertionError {
     private static final long serialVersionUID = 1L;
@@ -16,7 +14,6 @@ public final class Violation extends AssertionError {
      *
      * @param invariant the name of the invariant
      * @param what what was observed instead
-     * @since 0.2.0
      */
     public Violation(String invariant, String what) {
         super(what);
@@ -29,7 +26,6 @@ public final class Violation extends AssertionError {
      * @param invariant the name of the invariant
      * @param what what was observed instead
      * @param cause the exception
-     * @since 0.2.0
      */
     public Violation(String invariant, String what, Throwable cause) {
         super(what, cause);

@@ -5,11 +5,7 @@ import io.murmuration.machine.Query;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Generates the commands of the simulated callers. The simulator adds reads of the whole state by itself.
- *
- * @since 0.1.0
- */
+/** Generates the commands of the simulated callers. The simulator adds reads of the whole state by itself. */
 @FunctionalInterface
 public interface Workload {
     /**
@@ -28,7 +24,6 @@ public interface Workload {
      * @param caller the caller's number, from 0
      * @param command the command that it is about to send
      * @return the name, or null for none, as from a Java client
-     * @since 0.5.0
      */
     default @Nullable String authenticate(int caller, Command<?> command) {
         return null;
@@ -40,7 +35,6 @@ public interface Workload {
      * @param random the only source of randomness that may be used
      * @param caller the caller's number, from 0
      * @return a query, or null to read the whole state. In a sharded service it needs a key function
-     * @since 0.3.0
      */
     default @Nullable Query<?> query(RandomGenerator random, int caller) {
         return null;
@@ -51,7 +45,6 @@ public interface Workload {
      * belongs to one run, so create a new one for each.
      *
      * @param call the call, with its outcome and reply
-     * @since 0.3.0
      */
     default void ended(Call call) {}
 }

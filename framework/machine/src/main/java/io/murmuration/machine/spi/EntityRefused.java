@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
  * A command's entity cannot be read or stored on this replica. The leader's dry run finds that out, so a caller's
  * command is rejected, a timer is set aside, and an effect whose result it is stays pending.
  *
- * @since 0.3.0
  * @deprecated Internal, without a replacement. A fold rejects a command with {@code Applied.rejected}.
  */
 @Deprecated(since = "0.4.0")

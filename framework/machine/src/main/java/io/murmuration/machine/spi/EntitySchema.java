@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param commandKey names a command's entity
  * @param queryKeys the key function of each query type that reads one entity
  * @param <E> the type of an entity
- * @since 0.3.0
  * @deprecated Internal. Declare entities with {@link io.murmuration.machine.Entities#startingFrom}.
  */
 @Deprecated(since = "0.4.0")

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * @param schema what the machine has declared
  * @param table the entities
  * @param <E> the type of an entity
- * @since 0.3.0
  * @deprecated Internal. Use {@link Entities}.
  */
 @Deprecated(since = "0.4.0")

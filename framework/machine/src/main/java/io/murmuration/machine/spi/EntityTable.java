@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable table of entities. Its keys are {@linkplain io.murmuration.machine.Keys#isValid valid}.
  *
- * @since 0.3.0
  * @deprecated Internal. Read entities through {@link io.murmuration.machine.Entities}.
  */
 @Deprecated(since = "0.4.0")

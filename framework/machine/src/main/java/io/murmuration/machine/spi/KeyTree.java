@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * not be modified.
  *
  * @param <V> the type of the values
- * @since 0.3.0
  * @deprecated Internal. Use a persistent sorted map, such as {@code TreePMap} of PCollections.
  */
 @Deprecated(since = "0.4.0")
@@ -147,7 +146,6 @@ public final class KeyTree<V> {
      * @param value the value, or null
      * @param index the log index of the change
      * @param replaced receives any former node of the key, which saves a second search
-     * @since 0.5.0
      */
     public KeyTree<V> with(byte[] key, @Nullable V value, long index, Consumer<Node<V>> replaced) {
         return new KeyTree<>(added(root, key, value, index, replaced));
@@ -265,7 +263,6 @@ public final class KeyTree<V> {
      * @param from the lowest key to return
      * @param until the first key after the range
      * @param descending whether to begin with the highest key
-     * @since 0.4.0
      */
     public Iterator<Node<V>> between(byte[] from, byte[] until, boolean descending) {
         ArrayDeque<Node<V>> path = new ArrayDeque<>();

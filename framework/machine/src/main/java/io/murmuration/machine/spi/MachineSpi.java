@@ -10,7 +10,6 @@ import java.util.function.Function;
  * Copies, wraps and inspects a state machine. Get it from {@link StateMachine#spi}.
  *
  * @param <S> the type of the state
- * @since 0.3.0
  */
 public interface MachineSpi<S> {
     /**

@@ -13,7 +13,6 @@ package io.murmuration.machine.spi;
  * </ul>
  *
  * @param <C> the type of the carried command
- * @since 0.3.0
  */
 public interface Relayed<C> {
     /** {@return the carried command} */

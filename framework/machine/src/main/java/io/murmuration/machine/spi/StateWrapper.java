@@ -7,7 +7,6 @@ package io.murmuration.machine.spi;
  * Pekko serializer.
  *
  * @param <S> the type of the content
- * @since 0.3.0
  */
 public interface StateWrapper<S> {
     /** {@return the other machine's state} */

@@ -405,7 +405,6 @@ public final class Client {
      * Other nodes name these voters, which this replica's log lacks. They may be its only way to the leader.
      *
      * @param voters their names, which replace the earlier ones
-     * @since 0.4.0
      */
     public void votersReported(List<String> voters) {
         reported = List.copyOf(voters);

@@ -318,7 +318,6 @@ public final class Election {
      * stickiness and leases do not depend on it.
      *
      * @param nanos what to add to T from now on; 0 on a healthy node
-     * @since 0.4.0
      */
     public void extendTimeouts(long nanos) {
         state.allowance = nanos;

@@ -27,7 +27,6 @@ public interface Codec {
      * @param entity what a fold has returned
      * @return its bytes, with the serializer id and manifest needed to decode them
      * @throws CodecException if no serializer accepts it, or its copy could behave differently in a later fold
-     * @since 0.3.0
      */
     default Encoded encodeEntity(Object entity) {
         return encode(entity);
@@ -49,7 +48,6 @@ public interface Codec {
      *
      * @param request the class of a command or query
      * @return false if no value of it can be encoded
-     * @since 0.4.0
      */
     default boolean encodes(Class<?> request) {
         return true;
@@ -61,7 +59,6 @@ public interface Codec {
      * @param reply the reply
      * @param request its command or query
      * @return its bytes, as for {@link #encode}
-     * @since 0.4.0
      */
     default Encoded encodeReply(Object reply, Object request) {
         return encode(reply);
@@ -73,7 +70,6 @@ public interface Codec {
      * @param rejection the value of a typed rejection
      * @param command the rejected command
      * @return its bytes, as for {@link #encode}
-     * @since 0.4.0
      */
     default Encoded encodeRejection(Object rejection, Object command) {
         return encode(rejection);
@@ -85,7 +81,6 @@ public interface Codec {
      * @param reply the reply
      * @param request its command or query
      * @return a copy, as for {@link #copy}
-     * @since 0.4.0
      */
     default Object copyReply(Object reply, Object request) {
         return copy(reply);
@@ -339,7 +334,6 @@ public interface Codec {
      * @param stored its stored form
      * @param decoded what that form was decoded to
      * @return false if it is unchanged, or the codec cannot tell
-     * @since 0.6.0
      */
     default boolean isAltered(Encoded stored, Object decoded) {
         return false;
@@ -437,7 +431,6 @@ public interface Codec {
      * Lists the aliases that are read but not written.
      *
      * @return the written name, by each other name of a type and by each other {@code Type#part}
-     * @since 0.6.0
      */
     default Map<String, String> otherNames() {
         return Map.of();
@@ -447,7 +440,6 @@ public interface Codec {
      * Hashes the Jackson annotations of the stored types.
      *
      * @return by stored name, a hash for each type that has any
-     * @since 0.6.0
      */
     default Map<String, String> annotationHashes() {
         return Map.of();
@@ -459,7 +451,6 @@ public interface Codec {
      *
      * @param earlier whether an earlier release had a class, by its stored name
      * @return a thread-safe test
-     * @since 0.6.0
      */
     default Predicate<Encoded> retiredReplies(Predicate<String> earlier) {
         return reply -> false;
@@ -470,7 +461,6 @@ public interface Codec {
      *
      * @param type any class
      * @return its stored name
-     * @since 0.5.0
      */
     default String storedName(Class<?> type) {
         return type.getName();
@@ -480,7 +470,6 @@ public interface Codec {
      * Describes the application's stored types, alike in every JVM.
      *
      * @return one line of fields, constants or members for each stored name
-     * @since 0.5.0
      */
     default Map<String, String> typeShapes() {
         return Map.of();
@@ -490,7 +479,6 @@ public interface Codec {
      * Returns the versions in which this release writes its migrated types.
      *
      * @return the version for each stored name; a type that is absent has version 1
-     * @since 0.5.0
      */
     default Map<String, Integer> migrationVersions() {
         return Map.of();
@@ -501,7 +489,6 @@ public interface Codec {
      * what is written. {@link #types} and {@link #partsOf} include them.
      *
      * @return for each such type its name, a tilde and hashes of its fields
-     * @since 0.5.0
      */
     default Set<String> typeFingerprints() {
         return Set.of();
@@ -512,7 +499,6 @@ public interface Codec {
      *
      * @param loss the value that the refusal names
      * @return true if the fields that only that release knows may be lost
-     * @since 0.5.0
      */
     default boolean mayDropFieldsOf(String loss) {
         return false;
@@ -522,7 +508,6 @@ public interface Codec {
      * Describes the other stored types of entities, whose fields another release may yet ignore.
      *
      * @return fingerprints like {@link #typeFingerprints}, which are stored but not announced
-     * @since 0.5.0
      */
     default Set<String> plainFingerprints() {
         return Set.of();
@@ -532,7 +517,6 @@ public interface Codec {
      * Identifies the application's code, aliases and migrations. It never blocks.
      *
      * @return a word that is equal for the same build; empty while it is being computed, or if that is impossible
-     * @since 0.6.0
      */
     default String releaseDigest() {
         return "";
@@ -543,7 +527,6 @@ public interface Codec {
      * and the machine's declarations. It never blocks. On the hot path.
      *
      * @return a word like that digest, and empty in the same cases or without entities
-     * @since 0.6.0
      */
     default String decodingDigest() {
         return "";
@@ -554,7 +537,6 @@ public interface Codec {
      *
      * @param state a state without a table of entities
      * @return the names that a member needs to read it
-     * @since 0.5.0
      */
     default Set<String> partsOfState(Object state) {
         return Set.of();
@@ -564,7 +546,6 @@ public interface Codec {
      * Describes the initial entities, keys and reply types of a machine of entities, for later releases to compare.
      *
      * @return one word that is the same at every call, or nothing
-     * @since 0.6.0
      */
     default String releaseFacts() {
         return "";
@@ -575,7 +556,6 @@ public interface Codec {
      *
      * @param facts the {@link #releaseFacts} of that release
      * @return each problem with its remedy, and a test for the stored values that it may affect
-     * @since 0.6.0
      */
     default Map<String, Predicate<Encoded>> editedMigrations(String facts) {
         return Map.of();
@@ -587,7 +567,6 @@ public interface Codec {
      * @param facts the {@link #releaseFacts} of that release, or nothing
      * @param earlier an earlier result, whose samples are kept for the versions that this release has too
      * @return a word for {@link #editedMigrations}, or nothing; {@code earlier} if that has the same samples
-     * @since 0.6.0
      */
     default String samplesBeyond(String facts, String earlier) {
         return "";

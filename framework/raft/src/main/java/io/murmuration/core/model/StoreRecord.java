@@ -110,7 +110,6 @@ public sealed interface StoreRecord {
      * @param values the digests of replies, actions and entities, by the fingerprint of their types
      * @param parts what the types of a fingerprint consist of, if it is used for the first time since a start or a
      *     snapshot; empty below {@link FeatureLevel#LOGGED_RESULTS}
-     * @since 0.4.0
      */
     record ResultsNoted(long first, long last, long decisions, Map<Long, Long> values, Map<Long, List<Long>> parts)
             implements StoreRecord {
@@ -133,7 +132,6 @@ public sealed interface StoreRecord {
      * @param shape the fingerprint of the state's types
      * @param hash the hash
      * @param parts what those types consist of; empty below {@link FeatureLevel#LOGGED_RESULTS}
-     * @since 0.4.0
      */
     record StateNoted(long index, long shape, long hash, List<Long> parts) implements StoreRecord {
         /** Creates a hash that does not describe its types. */
@@ -156,7 +154,6 @@ public sealed interface StoreRecord {
      * @param index they may lack the entries after this one
      * @param graceNanos how long a purge waits for them
      * @param each the pins that these two values sum up; empty below {@link FeatureLevel#BOUNDED_REPLIES}
-     * @since 0.5.0
      */
     record PinNoted(long index, long graceNanos, List<Pin> each) implements StoreRecord {
         /** No archiver needs any entry. */

@@ -12,8 +12,6 @@ import org.apache.pekko.actor.Extension;
 /**
  * Connects service discovery to the {@link NodeDirectory}: the directory reports that it lacks an address, and
  * discovery supplies the addresses that it finds. Thread-safe; one per ActorSystem.
- *
- * @since 0.2.0
  */
 public final class DiscoveredNodes implements Extension {
     private static final Id ID = new Id();

@@ -7,11 +7,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reports whether this node must restart because of an Artery quarantine. Thread-safe; one per ActorSystem.
- *
- * @since 0.2.0
- */
+/** Reports whether this node must restart because of an Artery quarantine. Thread-safe; one per ActorSystem. */
 public final class QuarantineStatus implements Extension {
     private static final Id ID = new Id();
 
