@@ -7,7 +7,7 @@
 
   <groupId>io.murmuration</groupId>
   <artifactId>murmuration-parent</artifactId>
-  <version>0.6.0-SNAPSHOT</version>
+  <version>0.7.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Murmuration</name>
@@ -72,11 +72,12 @@
     <scala.binary.version>2.13</scala.binary.version>
     <!-- The newest version that a dependency requires (jackson-module-scala). -->
     <scala.version>2.13.18</scala.version>
-    <pekko.version>1.6.0</pekko.version>
+    <pekko.version>1.7.1</pekko.version>
     <!-- ".ci/run pekko" runs the tests with the tag "pekko-internals" on these versions too. PekkoVersion lists all. -->
     <pekko.oldest.version>1.2.1</pekko.oldest.version>
-    <pekko.newest.version>1.7.0</pekko.newest.version>
-    <pekko-discovery.version>1.6.0</pekko-discovery.version>
+    <pekko.newest.version>1.7.1</pekko.newest.version>
+    <!-- The newest test kits that every repository has. Only tests use them. -->
+    <pekko-testkit.version>1.7.0</pekko-testkit.version>
     <pekko-management.version>1.2.1</pekko-management.version>
     <pekko-http.version>1.3.0</pekko-http.version>
     <jackson.version>2.23.1</jackson.version>
@@ -225,17 +226,116 @@
         <artifactId>agrona</artifactId>
         <version>${agrona.version}</version>
       </dependency>
+      <!-- Not every repository has Pekko's own BOM in this version. -->
       <dependency>
         <groupId>org.apache.pekko</groupId>
-        <artifactId>pekko-bom_${scala.binary.version}</artifactId>
+        <artifactId>pekko-actor_${scala.binary.version}</artifactId>
         <version>${pekko.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId>
+        <version>${pekko-testkit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-actor-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-sharding_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-tools_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-coordination_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-discovery_${scala.binary.version}</artifactId>
-        <version>${pekko-discovery.version}</version>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-distributed-data_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-persistence_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-persistence-query_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-persistence-testkit_${scala.binary.version}</artifactId>
+        <version>${pekko-testkit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-persistence-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-pki_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-protobuf-v3_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-remote_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-serialization-jackson_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-slf4j_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-stream_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-stream-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-testkit_${scala.binary.version}</artifactId>
+        <version>${pekko-testkit.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.pekko</groupId>
@@ -740,6 +840,7 @@
                     <include>org.apache.pekko:pekko-management*_${scala.binary.version}:[${pekko-management.version}]</include>
                     <include>org.apache.pekko:pekko-discovery-kubernetes-api_${scala.binary.version}:[${pekko-management.version}]</include>
                     <include>org.apache.pekko:pekko-persistence-jdbc_${scala.binary.version}:[${pekko-persistence-jdbc.version}]</include>
+                    <include>org.apache.pekko:pekko-*testkit*_${scala.binary.version}:[${pekko-testkit.version}]</include>
                     <include>org.apache.pekko:pekko-*_${scala.binary.version}:[${pekko.version}]</include>
                   </includes>
                 </bannedDependencies>

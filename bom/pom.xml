@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.murmuration</groupId>
     <artifactId>murmuration-parent</artifactId>
-    <version>0.6.0-SNAPSHOT</version>
+    <version>0.7.0-SNAPSHOT</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
 
@@ -111,12 +111,136 @@
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
       </dependency>
+      <!-- Not every repository has Pekko's own BOM in this version. -->
       <dependency>
         <groupId>org.apache.pekko</groupId>
-        <artifactId>pekko-bom_${scala.binary.version}</artifactId>
+        <artifactId>pekko-actor_${scala.binary.version}</artifactId>
         <version>${pekko.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-actor-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-metrics_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-sharding_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-sharding-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-tools_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-coordination_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-discovery_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-distributed-data_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-multi-node-testkit_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-osgi_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-persistence_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-persistence-query_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-persistence-testkit_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-persistence-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-pki_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-protobuf-v3_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-remote_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-slf4j_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-stream_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-stream-testkit_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-stream-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-testkit_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.pekko</groupId>

@@ -11,7 +11,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
-    <murmuration.version>0.6.0-SNAPSHOT</murmuration.version>
+    <murmuration.version>0.7.0-SNAPSHOT</murmuration.version>
     <separate.libraries>true</separate.libraries>
   </properties>
 

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 /** Decides whether Murmuration may run on the Pekko version on the class path. Thread-safe. */
 public final class PekkoVersion {
     /** The oldest, the default and the newest version in the properties of the build. */
-    static final List<String> TESTED = List.of("1.2.1", "1.6.0", "1.7.0");
+    static final List<String> TESTED = List.of("1.7.1");
 
     /** Ends every message about Pekko's version. */
     static final String REMEDY = "Use Pekko " + String.join(" or ", TESTED)
