@@ -27,7 +27,8 @@ enum Release {
     V0_2_0,
     V0_3_0,
     V0_4_0,
-    V0_5_0;
+    V0_5_0,
+    V0_6_0;
 
     static final Release NEWEST = values()[values().length - 1];
 
@@ -176,7 +177,8 @@ enum Release {
 
     /** Runs javac in a JVM of its own, because it finishes before the optimizing compiler would pay off. */
     private void compile(Path classes, Path argumentFile) throws Exception {
-        List<String> arguments = new ArrayList<>(List.of("--release", "17", "-encoding", "UTF-8", "-parameters"));
+        List<String> arguments = new ArrayList<>(List.of("--release", isAtLeast(V0_6_0) ? "25" : "17"));
+        arguments.addAll(List.of("-encoding", "UTF-8", "-parameters"));
         arguments.addAll(List.of("-proc:none", "-nowarn", "-d", classes.toString()));
         arguments.addAll(List.of("-cp", String.join(File.pathSeparator, libraries())));
         for (String module : modules()) {
