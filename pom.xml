@@ -116,7 +116,6 @@
     <selenium.version>4.55.0</selenium.version>
     <jimfs.version>1.3.2</jimfs.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <japicmp.version>1.1.0</japicmp.version>
     <!-- The starter is compiled against the first, and tested with both. -->
     <jakarta-servlet.version>6.0.0</jakarta-servlet.version>
     <mockito.version>5.25.0</mockito.version>

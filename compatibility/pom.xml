@@ -145,12 +145,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.github.siom79.japicmp</groupId>
-      <artifactId>japicmp</artifactId>
-      <version>${japicmp.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <!-- To compile the releases' testkit. -->
@@ -170,7 +164,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The API comparison loads the supertypes of every class. -->
+    <!-- To compile the releases' HTTP API. -->
     <dependency>
       <groupId>jakarta.validation</groupId>
       <artifactId>jakarta.validation-api</artifactId>

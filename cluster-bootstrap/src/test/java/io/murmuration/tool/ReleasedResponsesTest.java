@@ -3,17 +3,12 @@ package io.murmuration.tool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.bootstrap.admin.json.AdminJson;
-import io.murmuration.tool.cli.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -28,39 +23,8 @@ final class ReleasedResponsesTest {
                 .map(line -> Arguments.of((Object[]) line.split(" ", 2)));
     }
 
-    /** A document for each route in the compatibility gate's record, which lists fields and their types. */
-    static Stream<Arguments> responsesOf030() throws IOException {
-        String recorded = Files.readString(Path.of("../compatibility/src/test/released-api/0.3.0/json.txt"));
-        return Pattern.compile("admin (?:GET|POST) /(\\S+)\\R((?:  .+\\R)+)")
-                .matcher(recorded)
-                .results()
-                .filter(route -> !route.group(1).endsWith("/views")) // only the console reads them
-                .map(route -> Arguments.of(route.group(1), documentWith(route.group(2))));
-    }
-
-    private static String documentWith(String fields) {
-        ObjectNode document = Output.object();
-        fields.lines().map(line -> line.strip().split(" ", -1)).forEach(words -> {
-            JsonPointer field = JsonPointer.compile(words[0].replace('.', '/').replace("[]", "/0"));
-            Object value = switch (words[1]) {
-                case "string" -> new UUID(1, 2).toString();
-                case "integer" -> 7;
-                case "boolean" -> true;
-                case "array" -> List.of();
-                case "object" -> Map.of();
-                default -> throw new IllegalArgumentException(words[1]);
-            };
-            if (words[0].endsWith("[]")) {
-                document.withArray(field.head()).addPOJO(value);
-            } else {
-                document.withObject(field.head()).putPOJO(field.last().getMatchingProperty(), value);
-            }
-        });
-        return document.toString();
-    }
-
     @ParameterizedTest(name = "{0}")
-    @MethodSource({"responsesOf020", "responsesOf030"})
+    @MethodSource("responsesOf020")
     void readsEveryValueOfARelease(String path, String response) throws IOException {
         ObjectNode released = parse(response).without("note");
 

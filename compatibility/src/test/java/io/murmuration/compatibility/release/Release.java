@@ -70,17 +70,6 @@ enum Release {
         }
     }
 
-    Path recording(String file) {
-        return Path.of("src/test/released-api", version(), file);
-    }
-
-    /** The lines of a file in {@code src/test/released-api/VERSION}, without comments and blank lines. */
-    List<String> recorded(String file) throws IOException {
-        return Files.readAllLines(recording(file)).stream()
-                .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .toList();
-    }
-
     /**
      * The release's files, as in a checkout of its commit. In a checkout without history, this skips the calling test,
      * or fails it if {@code CI=true}.
