@@ -1,117 +1,107 @@
 package io.murmuration.testkit.mutants;
 
+import io.murmuration.testkit.sim.model.Invariant;
 import java.util.List;
 
-/** Bugs that keep a healthy majority from serving its callers. */
+/** Bugs that cost availability, and no data. */
 final class AvailabilityMutants {
-    private static final String SOURCE = "availability";
-    private static final String COORDINATOR = "core/election/TransferCoordinator.java";
-    private static final String CORE = "io.murmuration.core.";
-    private static final String DOWNLOADS = CORE + "snapshot.SlowDownloadTest#";
-    private static final String GIVES_WAY =
-            CORE + "election.TransferCoordinatorTest#leaderThatIsCutFromTwoVotersAndWaitsForAThirdGivesWayOnce";
+    static final List<Mutant> ALL = List.of(
+            Mutant.of("hung Log not detected", "stalls", "a leader that cannot accept commands stays leader")
+                    .patch(
+                            "core/election/StallDetector.java",
+                            "return log.lasts(STALL_TIMEOUTS, now);",
+                            "return false;")
+                    .withFaults("HUNG_LOG")
+                    .caughtBy(Invariant.PROMPT_RESIGNATION),
+            Mutant.of("progress ignored by stall detection", "stalls", "a slow disk makes a leader resign")
+                    .patch("core/election/StallDetector.java", "if (!waits || reached != index) {", "if (!waits) {")
+                    .withFaults("STEADY_DISK")
+                    .caughtBy(Invariant.STEADY_LEADER),
+            Mutant.of(
+                            "shutdown without a leadership transfer",
+                            "thesis 3.10",
+                            "the group has no leader for an election timeout")
+                    .patch(
+                            "core/election/TransferCoordinator.java",
+                            "leave(voters.apply(now), now);",
+                            "state.emit(new Effect.Relieved());")
+                    .withFaults("RETIREMENT")
+                    .caughtBy(Invariant.GENTLE_RETIREMENT),
+            Mutant.of("group id of a message ignored", "group isolation", "a group acts on another group's message")
+                    .patch("actor/driver/ReplicaId.java", "return id.equals(wire.group());", "return true;")
+                    .amongGroups(3)
+                    .caughtBy(Invariant.OWN_GROUP),
+            Mutant.of("stopping a replica stops its neighbors", "group isolation", "all groups of a node stop together")
+                    .patch(
+                            "testkit/sim/node/SimNode.java",
+                            "host.stopAlone(this, () -> { forget();",
+                            "host.stopAlone(this, () -> { host.nodes().forEach(SimNode::forget);")
+                    .amongGroups(3)
+                    .caughtBy(Invariant.NEIGHBOURS_LIVE),
+            Mutant.of(
+                            "quiescent follower trusts its leader forever",
+                            "quiescence",
+                            "no follower campaigns when the leader is lost")
+                    .patch(
+                            "core/election/LeaderTracker.java",
+                            "if (last == null || !last",
+                            "if (node != null || last == null || !last")
+                    .patch("core/election/LeaderTracker.java", "= StallDetector.STALL_TIMEOUTS;", "= 1_000_000;")
+                    .amongGroups(3)
+                    .caughtBy(Invariant.WAKES),
+            Mutant.of("no way around a cut link", "availability", "callers at its ends fail while it lasts")
+                    .patch("core/client/RouteFinder.java", "if (!found.relays().isEmpty()) {", "if (false) {")
+                    .withShards("LASTING_FAULTS")
+                    .caughtBy(Invariant.AVAILABLE),
+            Mutant.of("catch-up floods its link", "availability", "a slow link carries the same entries many times")
+                    .patch(
+                            "core/log/Replication.java",
+                            "progress.timedOut();",
+                            "progress.probeFrom(progress.match() + 1);")
+                    .withFaults("LASTING_FAULTS")
+                    .caughtBy(Invariant.CATCH_UP_WASTE),
+            Mutant.of(
+                            "ok to stop during a catch-up",
+                            "availability",
+                            "the majority depends on a voter that is far behind")
+                    .patch(
+                            "actor/status/StopRule.java",
+                            "|| replica.applied() < survey.mustHaveApplied().getOrDefault(replica.id(), 0L)",
+                            "")
+                    .withFaults("PLANNED_WORK")
+                    .caughtBy(Invariant.NO_PLANNED_OUTAGE),
+            Mutant.of("leader paces its folds for a minority", "flow control", "one slow follower costs a quarter")
+                    .patch(
+                            "core/election/AppliedLag.java",
+                            "!lags || SuccessorRule.isQuorum(state.members, state.self, keepingUp)",
+                            "!lags")
+                    .withFaults(SimulatorTrial.FLOW + "SICK_MEMBER")
+                    .caughtBy(Invariant.NO_WORSE_THAN_STOPPED),
+            Mutant.of(
+                            "one refusal shortens the queue for two timeouts",
+                            "flow control",
+                            "an idle group refuses a burst")
+                    .patch(
+                            "core/model/flow/LoadShedder.java",
+                            "long allowed = Math.min(waitMax, shortened);",
+                            "long allowed = surplusUntil != 0 && now - surplusUntil < timeout"
+                                    + " ? timeout / 4 : waitMax;")
+                    .withFaults(SimulatorTrial.FLOW + "PASSING_PEAK")
+                    .caughtBy(Invariant.NO_LASTING_REFUSAL),
+            Mutant.of("unheard follower is ready", "readiness", "it gets traffic that it cannot pass on")
+                    .patch("actor/gateway/MemberProbes.java", "Deadline.due(answerDue, host.nanos())", "false")
+                    .caughtBy(Invariant.READINESS)
+                    .inTest("io.murmuration.testkit.sim.shards.ServiceHealthTest#"
+                            + "aNodeThatHearsItsLeadersButReachesNoNodeIsNotReady"),
+            Mutant.of("ok to stop without a link", "readiness", "the remaining voters cannot elect a leader")
+                    .patch("actor/status/StopRule.java", "keepsALeader(leading.node(), healthy, needed)", "true")
+                    .caughtBy(Invariant.SAFE_STOP)
+                    .inTest("io.murmuration.testkit.sim.shards.ServiceHealthTest#"
+                            + "theLeaderMayNotStopWhileItsFollowersAreCutInOneDirection"),
+            Mutant.of("the oldest key of any partition is evicted", "quiet tenant", "a retry pays twice")
+                    .patch("core/apply/leader/KeyAccounts.java", "!state.rules().sharesKeys()", "true")
+                    .withFaults(SimulatorTrial.TENANCY + "KEYS")
+                    .caughtBy(Invariant.QUIET_TENANT));
 
     private AvailabilityMutants() {}
-
-    static List<Mutant> lastingFaults() {
-        return List.of(
-                Mutant.of("no way around a cut link", SOURCE, "callers at its ends fail while it lasts")
-                        .patch("core/client/RouteFinder.java", "if (!found.relays().isEmpty()) {", "if (false) {")
-                        .withShards("LASTING_FAULTS")
-                        .caughtBy("AVAILABLE"),
-                Mutant.of("catch-up floods its link", SOURCE, "a slow link carries the same entries many times")
-                        .patch(
-                                "core/log/Replication.java",
-                                "progress.timedOut();",
-                                "progress.probeFrom(progress.match() + 1);")
-                        .withFaults("LASTING_FAULTS")
-                        .caughtBy("CATCH_UP_WASTE"),
-                Mutant.of("cut leader never gives way", SOURCE, "it waits for a slow voter, beside a healthy majority")
-                        .patch(COORDINATOR, "winner = winner == null ? bridge(heard) : winner;", "")
-                        .caughtByUnitTest(GIVES_WAY),
-                Mutant.of("leaders give way in turns", SOURCE, "with two voters down, a catch-up restarts for ever")
-                        .patch(COORDINATOR, "state.bridgedAt = commit;", "")
-                        .caughtByUnitTest(GIVES_WAY),
-                Mutant.of("retries flood their link", SOURCE, "each timeout queues a whole window of commands again")
-                        .patch("core/client/SendWindow.java", "timedOut = true;", "")
-                        .caughtByUnitTest(
-                                CORE + "client.CommandTrackerTest#resendsOneMessageAfterATimeoutAndTheRestAfterAReply"),
-                Mutant.of("failed download keeps its room", SOURCE, "the next one waits until its snapshot is gone too")
-                        .patch("core/snapshot/SnapshotReceiver.java", "current.gone();", "")
-                        .caughtByUnitTest(DOWNLOADS + "downloadsOfSnapshotsThatAreGoneLeaveTheLinkFree"),
-                Mutant.of("probe holds no snapshot", SOURCE, "frequent snapshots keep a download from starting")
-                        .patch("core/snapshot/SnapshotSender.java", "waiting.isEmpty() && mayLoad(now)", "false")
-                        .caughtByUnitTest(DOWNLOADS + "aSnapshotIsServedFromTheFirstProbeOn"),
-                Mutant.of("every offer is outdated", SOURCE, "a distant follower never starts its download")
-                        .patch("core/snapshot/Snapshots.java", "sender.replaced(newest);", "")
-                        .caughtByUnitTest(
-                                DOWNLOADS + "aDownloadStartsAlthoughSnapshotsFollowEachOtherWithinARoundTrip"),
-                Mutant.of("walks back to the base", SOURCE, "a short log costs one round trip for each retained entry")
-                        .patch(
-                                "core/log/ConflictHint.java",
-                                "if (end < rejected",
-                                "if (hint.index() >= base && end < rejected")
-                        .caughtByUnitTest(CORE + "log.ConflictHintTest#goesToTheBaseAtOnceIfAShortLogEndsBeforeIt"));
-    }
-
-    static List<Mutant> plannedWork() {
-        return List.of(
-                Mutant.of("leads before it has replayed", SOURCE, "callers wait for the new leader's replay")
-                        .patch("core/election/SuccessorRule.java", "status.isFit() && ", "")
-                        .withFaults("PLANNED_WORK", "PRIORITIES")
-                        .caughtBy("NO_PLANNED_OUTAGE")
-                        .from(63),
-                Mutant.of("ok to stop during a catch-up", SOURCE, "the majority depends on a voter that is far behind")
-                        .patch(
-                                "actor/status/StopRule.java",
-                                "|| replica.applied() < survey.mustHaveApplied().getOrDefault(replica.id(), 0L)",
-                                "")
-                        .withFaults("PLANNED_WORK")
-                        .caughtBy("NO_PLANNED_OUTAGE")
-                        .from(4),
-                Mutant.of("overdue query stays with followers", SOURCE, "it waits for each one that is catching up")
-                        .patch("core/client/Client.java", "queries.sendOverdueTo(leader, now);", "")
-                        .caughtByUnitTest(CORE + "client.QueryTrackerTest#overdueQueryGoesToTheLeaderOnce"),
-                Mutant.of("running query sent on", SOURCE, "one endless query occupies every member")
-                        .patch("core/client/QueryTracker.java", "running.runsOn = from;", "")
-                        .caughtByUnitTest(
-                                CORE + "client.QueryTrackerTest#aRunningQueryGoesToNoOtherMemberUntilItsReportsStop"),
-                Mutant.of("type that occupies a quorum runs", SOURCE, "one bug occupies the last member too")
-                        .patch(
-                                "core/apply/leader/OccupiedMembers.java",
-                                "? nodes : List.of()",
-                                "? List.of() : List.of()")
-                        .caughtByUnitTest("io.murmuration.testkit.sim.scenario.UnfinishedFoldsTest"
-                                + "#aTypeOfCommandIsRefusedOnlyWhileItOccupiesAQuorum"),
-                Mutant.of("all new voters still replay", SOURCE, "a shard's only replica moves too early")
-                        .patch("core/log/MembershipCoordinator.java", "&& !replaying.containsAll(target.voters())", "")
-                        .caughtByUnitTest(CORE + "log.LogChangeTest#replacesAllVotersOnlyWhenANewOneHasAppliedTheLog"),
-                Mutant.of("removed replica awaits its folds", SOURCE, "its node's callers wait at the end of a move")
-                        .patch(
-                                "actor/driver/LogDriver.java",
-                                "if (core.members().whyOutside() != null) {",
-                                "if (false) {")
-                        .caughtByUnitTest(
-                                CORE + "log.RemovedNodeStopTest#onlyARemovedNodeStopsWithoutWaitingForItsMachine"),
-                Mutant.of("named target need not have replayed", SOURCE, "a shard's leadership moves too early")
-                        .patch(COORDINATOR, "voter -> isCaughtUp(voter, now)", "voter -> true")
-                        .caughtByUnitTest(CORE + "election.TransferCoordinatorTest#"
-                                + "namedTargetIsChosenOnlyWhenItHasReplayedItsLog"),
-                Mutant.of("leads while its other groups catch up", SOURCE, "that group's commands are refused")
-                        .patch("core/model/time/CatchUps.java", "until != null && ", "false && ")
-                        .caughtByUnitTest("io.murmuration.testkit.sim.shards.ReturningNodeTest"
-                                + "#leadsNoShardUntilItHasCaughtUpInAll"),
-                Mutant.of("starting node is declined", SOURCE, "a node cannot ask for the leadership after its start")
-                        .patch("core/log/LeadershipTransfer.java", "each.node().equals(wanted)", "false")
-                        .caughtByUnitTest(CORE + "log.LogTransferTest#"
-                                + "transferWaitsForASilentTargetOnlyIfThatHasAskedItself"),
-                Mutant.of("unused group counts as new", SOURCE, "its first command waits during an upgrade")
-                        .patch("core/log/Leader.java", "&& isYoung(state, at.millis())", "")
-                        .caughtByUnitTest(CORE + "log.FeatureActivationTest#"
-                                + "theFirstCommandOfAnOldGroupDoesNotWaitForAnActivation"),
-                Mutant.of("upgrade holds commands back", SOURCE, "a new leader waits for a stopped node's level")
-                        .patch("core/log/Leader.java", "= active < FeatureLevel.MANAGED_STATE", "= true")
-                        .caughtByUnitTest(CORE + "log.FeatureActivationTest#"
-                                + "aRollingUpgradeHoldsBackNoCommandThatTheActiveLevelAllows"));
-    }
 }

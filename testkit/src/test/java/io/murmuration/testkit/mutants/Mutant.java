@@ -1,5 +1,6 @@
 package io.murmuration.testkit.mutants;
 
+import io.murmuration.testkit.sim.model.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,10 +13,9 @@ import org.jspecify.annotations.Nullable;
  *     the thesis, a fence rule or a topic
  * @param breaks the consequence, in one sentence
  * @param bug the patches that introduce the bug
- * @param expected the invariants or test, any one of which must catch it
- * @param unitTest the unit test that catches it ({@code package.Class#method}), or null if the simulator does
+ * @param invariant the invariant that must catch it, or null if any failure of the test does
+ * @param test the test that catches it ({@code package.Class#method}), or null if seeded runs do
  * @param faults the comma-separated names of the allowed faults, or empty for the default set
- * @param from the first seed to try
  * @param groups the number of groups in each run
  */
 record Mutant(
@@ -23,41 +23,31 @@ record Mutant(
         String source,
         String breaks,
         List<Patch> bug,
-        List<String> expected,
-        @Nullable String unitTest,
+        @Nullable Invariant invariant,
+        @Nullable String test,
         String faults,
-        long from,
         int groups) {
     static Mutant of(String name, String source, String breaks) {
-        return new Mutant(name, source, breaks, List.of(), List.of(), null, "", 1, 1);
+        return new Mutant(name, source, breaks, List.of(), null, null, "", 1);
     }
 
     /** Replaces a snippet that must occur exactly once in the file. */
     Mutant patch(String file, String from, String to) {
-        return new Mutant(
-                name,
-                source,
-                breaks,
-                and(bug, new Patch(file, from, to)),
-                expected,
-                unitTest,
-                faults,
-                this.from,
-                groups);
+        return new Mutant(name, source, breaks, and(bug, new Patch(file, from, to)), invariant, test, faults, groups);
     }
 
-    Mutant caughtBy(String... names) {
-        return new Mutant(name, source, breaks, bug, List.of(names), unitTest, faults, from, groups);
+    Mutant caughtBy(Invariant violated) {
+        return new Mutant(name, source, breaks, bug, violated, test, faults, groups);
     }
 
-    Mutant caughtByUnitTest(String test) {
-        String simple = test.substring(test.lastIndexOf('.') + 1);
-        return new Mutant(name, source, breaks, bug, List.of(simple), test, faults, from, groups);
+    /** Runs this test instead of seeds. */
+    Mutant inTest(String method) {
+        return new Mutant(name, source, breaks, bug, invariant, method, faults, groups);
     }
 
     /** Allows only these faults. */
     Mutant withFaults(String... names) {
-        return new Mutant(name, source, breaks, bug, expected, unitTest, String.join(",", names), from, groups);
+        return new Mutant(name, source, breaks, bug, invariant, test, String.join(",", names), groups);
     }
 
     /** Allows only these faults, and runs the state machine that has timers, effects and idempotency keys. */
@@ -85,18 +75,13 @@ record Mutant(
         return withFaults(SimulatorTrial.SHARDED_ENTITIES + String.join(",", names));
     }
 
-    /** Starts the search at this seed, for a bug that few runs expose. */
-    Mutant from(long seed) {
-        return new Mutant(name, source, breaks, bug, expected, unitTest, faults, seed, groups);
-    }
-
     /** Runs several groups, for a bug that one group cannot expose. */
     Mutant amongGroups(int count) {
-        return new Mutant(name, source, breaks, bug, expected, unitTest, faults, from, count);
+        return new Mutant(name, source, breaks, bug, invariant, test, faults, count);
     }
 
     boolean isCaughtBy(Finding finding) {
-        return expected.stream().anyMatch(finding::isBy);
+        return invariant == null || finding.by().equals(invariant.name());
     }
 
     private static List<Patch> and(List<Patch> some, Patch more) {

@@ -3,7 +3,6 @@ package io.murmuration.testkit.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
@@ -12,7 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Plants each bug and requires that an expected invariant or test catches it, on a seed that the unpatched code passes.
+ * Plants each bug and requires that the expected invariant or test catches it, on a seed that the unpatched code
+ * passes.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
@@ -29,18 +29,14 @@ final class MutantsIT {
     @ParameterizedTest
     @MethodSource("mutants")
     void eachMutantIsCaughtByItsExpectedCheck(Mutant mutant) {
-        Hunt hunt = Hunt.of(mutant, mutant.from());
+        Hunt hunt = Hunt.of(mutant);
 
-        Finding finding = hunt.finding();
-        if (hunt.seeds() > 1) {
-            System.out.println("To save time, let \"" + mutant.name() + "\" start from seed " + hunt.seed() + ".");
-        }
-        assertThat(finding)
-                .as("The mutant survived %d seeds starting at %d: %s", hunt.seeds(), mutant.from(), mutant.breaks())
+        assertThat(hunt.finding())
+                .as(
+                        "The mutant survived %d seeds, although %s. They found %s",
+                        hunt.seed(), mutant.breaks(), hunt.others())
                 .isNotNull();
-        assertThat(mutant.expected())
-                .as("Seed %d found %s", hunt.seed(), finding)
-                .anyMatch(Objects.requireNonNull(finding)::isBy);
+        System.out.println("Seed " + hunt.seed() + " catches \"" + mutant.name() + "\".");
         assertThat(Hunt.control(mutant, hunt.seed()))
                 .as("The unmutated code on seed %d", hunt.seed())
                 .isNull();

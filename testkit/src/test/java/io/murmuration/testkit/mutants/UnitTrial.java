@@ -1,5 +1,6 @@
 package io.murmuration.testkit.mutants;
 
+import io.murmuration.testkit.sim.model.Invariant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
@@ -63,7 +64,13 @@ final class UnitTrial implements Trial {
                     .anyMatch(UnitTrial::isWallClockTimeout)) {
                 throw new IllegalStateException("The test has timed out, which says nothing about the patch.", thrown);
             }
-            return new Finding(type.getSimpleName() + "#" + method, String.valueOf(thrown.getCause()));
+            String report = String.valueOf(thrown.getCause());
+            String by = Stream.of(Invariant.values())
+                    .map(Invariant::name)
+                    .filter(name -> report.contains(name + " "))
+                    .findFirst()
+                    .orElse(type.getSimpleName() + "#" + method);
+            return new Finding(by, report);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(
                     "There is no unit test " + type.getSimpleName() + "#" + method + " without parameters.", e);

@@ -35,7 +35,7 @@ final class ArchiverRig implements Archiver.Listener, Closeable {
     private long nanos;
     private int ids;
 
-    /** Writes below the build's directory, because the mutants run tests without JUnit's temporary directories. */
+    /** Writes below the build's directory. */
     ArchiverRig(ScriptedCluster cluster) {
         this(cluster, Path.of("target", "archives", UUID.randomUUID().toString()));
         assertDoesNotThrow(() -> Files.createDirectories(out));
