@@ -89,7 +89,7 @@ public record GroupSettings(
         snapshotOverrides = List.copyOf(snapshotOverrides);
         keptHistories = List.copyOf(keptHistories);
         require(
-                featureLevelMax >= FeatureLevel.BASE && featureLevelMax <= FeatureLevel.LATEST,
+                featureLevelMax >= FeatureLevel.FLOOR && featureLevelMax <= FeatureLevel.LATEST,
                 wrongLevel(String.valueOf(featureLevelMax)));
         require(!node.isBlank(), "murmuration.node is empty; give this node a stable name, for example \"n1\".");
         require(!founders.isEmpty(), "murmuration.members is empty; list the group's initial members.");
@@ -325,8 +325,10 @@ public record GroupSettings(
     }
 
     private static String wrongLevel(String setting) {
-        return "murmuration.feature-level-max is " + setting + "; it must be latest, or a level from "
-                + FeatureLevel.BASE + " to " + FeatureLevel.LATEST + ".";
+        return "murmuration.feature-level-max is " + setting + "; it must be latest, or a level of at least "
+                + FeatureLevel.FLOOR
+                + ". Remove the setting. A cluster that runs at a lower level must stop all its nodes for"
+                + " this upgrade; see docs/operations/upgrades.md.";
     }
 
     private static int requireCommandBytes(long bytes) {

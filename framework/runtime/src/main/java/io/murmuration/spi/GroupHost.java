@@ -116,7 +116,7 @@ public interface GroupHost {
 
     /**
      * Sets whether this node keeps a group from raising its feature level or machine version, whether or not its
-     * replica is running yet. A group without a level still activates its first one.
+     * replica is running yet. A group still activates the level that it needs to work at all.
      */
     default void holdActivation(String group, boolean held) {}
 

@@ -76,9 +76,9 @@ public final class HaltedReplica {
         return new Halt.Fork((current == null ? last : current.previous()).index() + 1, fork.evidence());
     }
 
-    /** {@return the records that persist the halt; empty if it is durable already or the feature level is too low} */
+    /** {@return the records that persist the halt; empty if it is durable already} */
     public List<StoreRecord> records() {
-        return journal.metadata().halt() == null && isActivated() ? List.of(new StoreRecord.HaltSet(halt)) : List.of();
+        return journal.metadata().halt() == null ? List.of(new StoreRecord.HaltSet(halt)) : List.of();
     }
 
     /**
@@ -129,7 +129,7 @@ public final class HaltedReplica {
             Payload alone = new Payload.MembersSet(members.then(List.of(self), List.of(), List.of()));
             records.add(new StoreRecord.BallotCast(new Ballot(term, self)));
             records.add(new StoreRecord.EntriesAppended(List.of(new Entry(id, millis, alone))));
-            if (isActivated()) {
+            if (members.featureLevel() >= FeatureLevel.LINEAGE) {
                 records.add(new StoreRecord.LineageNoted(
                         lineage.with(List.of(Epoch.begin(self, term, last, nanos, millis)))));
                 records.add(new StoreRecord.CommitNoted(id.index()));
@@ -207,7 +207,7 @@ public final class HaltedReplica {
             tell(duplicate.members().votingNodes(), own);
         } else if (halt instanceof Halt.Superseded superseded) {
             tell(superseded.members().votingNodes(), own);
-        } else if (isActivated()) {
+        } else {
             Set<String> nodes = new TreeSet<>(contacts);
             members.everyone().forEach(peer -> nodes.add(peer.node()));
             tell(nodes, report((Halt.Fork) halt));
@@ -221,9 +221,5 @@ public final class HaltedReplica {
     private FoundingRpc.Forked report(Halt.Fork fork) {
         Epoch branch = journal.metadata().lineage().at(last, fork.from());
         return new FoundingRpc.Forked(fork, last, branch == null ? Epoch.NO_NONCE : branch.nonce());
-    }
-
-    private boolean isActivated() {
-        return members.featureLevel() >= FeatureLevel.LINEAGE;
     }
 }

@@ -65,7 +65,6 @@ public final class PeerMonitor {
     private @Nullable Set<String> suggested;
 
     private Members members;
-    private int featureLevel;
     private Predecessors predecessors;
     private boolean hasLeader;
     private int startProbes = START_PROBES;
@@ -88,7 +87,6 @@ public final class PeerMonitor {
         this.group = Objects.requireNonNull(recovered.group(), "A running replica has a group.");
         this.founded = recovered.founded();
         this.members = recovered.members();
-        this.featureLevel = members.featureLevel();
         this.predecessors = members.predecessors();
         this.timeout = timeoutNanos;
         this.probes = probes;
@@ -113,8 +111,7 @@ public final class PeerMonitor {
      *
      * @param continued the group's predecessors, which a new member learns together with its first level
      */
-    public void levelIs(int level, Predecessors continued) {
-        featureLevel = level;
+    public void continues(Predecessors continued) {
         predecessors = continued;
     }
 
@@ -254,9 +251,7 @@ public final class PeerMonitor {
         nodes.remove(self.node());
         for (String node : nodes) {
             probe(node);
-            if (featureLevel >= FeatureLevel.LINEAGE) {
-                port.askIfDeleted(node);
-            }
+            port.askIfDeleted(node);
         }
     }
 

@@ -4,7 +4,6 @@ import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
 import io.murmuration.core.model.ElectionRpc.Slowness;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.CatchUps;
@@ -144,24 +143,12 @@ final class ElectionState {
         }
     }
 
-    /** Earlier releases would take {@link HeartbeatReply#UNFIT} for the highest priority. */
-    boolean announcesFitness() {
-        return members.featureLevel() >= FeatureLevel.BOUNDED_REPLIES;
-    }
-
-    /** The rotation that all voters use. Earlier releases campaign in name order, and two orders split the vote. */
-    int agreedRotation() {
-        return members.featureLevel() >= FeatureLevel.BOUNDED_REPLIES ? rotation : 0;
-    }
-
     /** The priority in heartbeat replies. */
     int announcedPriority(long now) {
         if (isUnfit(now)) {
-            return announcesFitness() ? HeartbeatReply.UNFIT : 0;
+            return HeartbeatReply.UNFIT;
         }
-        return announcesFitness() && catchUps.includes(self.node(), now)
-                ? HeartbeatReply.CATCHING_UP
-                : settings.priority();
+        return catchUps.includes(self.node(), now) ? HeartbeatReply.CATCHING_UP : settings.priority();
     }
 
     void emit(Effect effect) {

@@ -84,7 +84,7 @@ final class LeaderTracker {
         leaveQuiescence(now);
         int afterFitVoters =
                 state.campaignsLast(now) ? state.members.votingNodes().size() - 1 : 0;
-        int rank = LeaderDownHint.rank(state.members, state.self.node(), node, state.agreedRotation());
+        int rank = LeaderDownHint.rank(state.members, state.self.node(), node, state.rotation);
         return leaderDown.onHint(afterFitVoters + rank, now);
     }
 

@@ -102,7 +102,7 @@ final class Leadership {
             beatAt = now + span - Math.floorMod(now, span);
             quorumCheckAt = beatAt + state.timeout;
         }
-        Slowness slow = state.announcesFitness() ? transfers.slowness(now) : Slowness.NONE;
+        Slowness slow = transfers.slowness(now);
         state.leaderSaid(state.self, slow, now);
         String previous = "";
         for (Map.Entry<Peer, FollowerContact> each : followers.entrySet()) {

@@ -191,7 +191,7 @@ final class TransferCoordinator {
     private @Nullable Peer fitVoter(int priorityMin, long now) {
         return SuccessorRule.best(
                         voters.apply(now),
-                        voter -> voter.isFit() && voter.said().priority() >= priorityMin && state.announcesFitness())
+                        voter -> voter.isFit() && voter.said().priority() >= priorityMin)
                 .orElse(null);
     }
 

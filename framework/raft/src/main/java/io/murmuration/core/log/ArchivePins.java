@@ -1,6 +1,5 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.StoreRecord.PinNoted;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
@@ -61,15 +60,13 @@ final class ArchivePins {
         }
     }
 
-    /** The record for the journal. 0.5.0 reads only the sum of the pins. */
+    /** The record for the journal. */
     PinNoted combined() {
         if (pins.isEmpty()) {
             return recovered;
         }
         List<PinNoted.Pin> each = new ArrayList<>();
-        if (state.members().featureLevel() >= FeatureLevel.BOUNDED_REPLIES) {
-            pins.forEach((archiver, pin) -> each.add(new PinNoted.Pin(archiver, pin.index(), pin.graceNanos())));
-        }
+        pins.forEach((archiver, pin) -> each.add(new PinNoted.Pin(archiver, pin.index(), pin.graceNanos())));
         long grace = pins.values().stream().mapToLong(Pin::graceNanos).max().orElseThrow();
         return new PinNoted(lowest(), grace, List.copyOf(each));
     }

@@ -2,7 +2,6 @@ package io.murmuration.core.log;
 
 import io.murmuration.core.log.QueuedMessage.Kind;
 import io.murmuration.core.model.DiskShortage;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.flow.Pipeline;
 import io.murmuration.core.model.time.Deadline;
 import java.util.function.LongPredicate;
@@ -112,7 +111,7 @@ final class BatchGate {
             resumeAt = pausedUntil;
             return backlog(HoldReason.LAGGING_MEMBER, now);
         }
-        if (dryRuns && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE) {
+        if (dryRuns) {
             return nextDryRun(entries, shortage, now);
         }
         holders.dryRun().end(state);

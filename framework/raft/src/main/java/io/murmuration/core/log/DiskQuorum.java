@@ -2,7 +2,6 @@ package io.murmuration.core.log;
 
 import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.DiskShortage;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
 import java.util.List;
@@ -49,9 +48,7 @@ final class DiskQuorum {
 
     /** Whether a full log accepts these bytes nevertheless. Only a dry run can tell a deletion from growth. */
     boolean overdraws(long added, long now) {
-        return state.limits().overdraws(added)
-                && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE
-                && shortage(now).limitsGrowth();
+        return state.limits().overdraws(added) && shortage(now).limitsGrowth();
     }
 
     /** Whether a log that refuses these bytes does so for lack of disk space. */

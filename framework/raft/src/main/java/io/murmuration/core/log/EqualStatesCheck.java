@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a group of entities below {@link FeatureLevel#LOGGED_RESULTS} until its members have shown equal states. From
- * that level on, a leader that has diverged would overwrite the values of the others. It lasts for one term. Not
- * thread-safe.
+ * Holds the {@link FloorActivation} back until the members of a group of entities, which have each folded the stored
+ * log for themselves, have shown equal states. Afterwards, a leader that has diverged would overwrite the values of the
+ * others. It lasts for one term. Not thread-safe.
  */
 final class EqualStatesCheck {
 
@@ -28,16 +28,14 @@ final class EqualStatesCheck {
     /** The first pause after a missing hash, in election timeouts. Each further failure doubles it. */
     static final long RETRY_TIMEOUTS = 2;
 
-    /** The first pause after a difference, which seldom ends by itself. */
+    /** The pause after a difference, which seldom ends by itself. No pause is longer, because callers wait. */
     static final long DIFFERENCE_RETRY_TIMEOUTS = 64;
 
-    private static final long PAUSE_NANOS_MAX = 3_600_000_000_000L;
     private static final int REASON_CHARS_MAX = 1_200;
-    private static final String STAYS =
-            "The group serves, but does not activate feature level " + FeatureLevel.LOGGED_RESULTS + ", because ";
+    private static final String STAYS = "The group accepts no command before feature level " + FeatureLevel.FLOOR
+            + ", and cannot activate it, because ";
 
     private enum Phase {
-        /** A comparison begins once all members have confirmed the level, so that none runs while one is down. */
         DUE,
         COMPARING,
         PAUSED,
@@ -67,24 +65,24 @@ final class EqualStatesCheck {
         return state.folded().areFoldedUnder(members) && members.reachable().size() > 1;
     }
 
-    /** The part of what the members allow that may be activated now. */
-    Support admitted(Support support) {
-        return phase == Phase.OPEN || !applies()
-                ? support
-                : support.min(new Support(FeatureLevel.CHECKED_REPLAY, Integer.MAX_VALUE));
-    }
-
-    /** The part that the members should be asked to confirm. */
-    Support toConfirm(Support support) {
-        return phase == Phase.DUE ? support : admitted(support);
-    }
-
-    /** All members have confirmed a level that is not admitted. */
-    void confirmed() {
+    /** Whether the activation may be appended now. Begins a comparison if one is due. */
+    boolean passes() {
+        if (!applies()) {
+            return true;
+        }
         if (phase == Phase.DUE) {
             phase = Phase.COMPARING;
             comparison = state.folded().nextComparison();
             compared = state.members();
+        }
+        return phase == Phase.OPEN;
+    }
+
+    /** Ends a pause, and voids the last comparison if it is too old or of another configuration. */
+    void step(long now) {
+        if (phase != Phase.DUE && (!compared.equals(state.members()) || Deadline.due(phaseEnds, now))) {
+            phase = Phase.DUE;
+            phaseEnds = Deadline.NEVER;
         }
     }
 
@@ -93,27 +91,19 @@ final class EqualStatesCheck {
         return phase == Phase.COMPARING ? comparison : 0;
     }
 
-    /** Returns whether another comparison has become due. Any new configuration voids the last one. */
-    boolean step(long now) {
-        if (phase == Phase.DUE || (compared.equals(state.members()) && !Deadline.due(phaseEnds, now))) {
-            return false;
-        }
-        phase = Phase.DUE;
-        phaseEnds = Deadline.NEVER;
-        return true;
-    }
-
     long wakeAt() {
         return phaseEnds;
     }
 
     /**
      * A member has announced its {@link FoldedEntries#stamp}. After a restart or a reseed it may have another state, so
-     * the last comparison is void whatever it has found, and the next one follows soon.
+     * the last comparison is void whatever it has found, and the next one follows soon. So it does when a missing
+     * member is first heard.
      */
     void announced(Peer peer, long stamp, long now) {
         Long before = stamp == 0 ? null : stamps.put(peer.node(), stamp);
-        if (before != null && before != stamp && phase != Phase.DUE) {
+        boolean changed = before == null ? stamp != 0 && missing.contains(peer.node()) : before != stamp;
+        if (changed && phase != Phase.DUE) {
             phase = Phase.PAUSED;
             phaseEnds = Deadline.earlier(phaseEnds, Deadline.after(now, timeouts(RETRY_TIMEOUTS)));
         }
@@ -142,13 +132,14 @@ final class EqualStatesCheck {
                     now);
         } else if (state.folded().acceptsMissingHashes() && missing.equals(missingBefore)) {
             // Not at the first time, because a member that differs may just have been restarting.
-            state.emit(new Effect.Warn(
-                    "The next feature level is activated without the hash of " + String.join(", ", missing) + ", as "
-                            + FoldedEntries.OVERRIDE + " allows. Remove the setting afterwards."));
+            state.emit(new Effect.Warn("Feature level " + FeatureLevel.FLOOR + " is activated without the hash of "
+                    + String.join(", ", missing) + ", as " + FoldedEntries.OVERRIDE
+                    + " allows. Remove the setting afterwards."));
             open(now);
         } else {
             pause(
-                    lack(reasons) + " Fix that, and the leader compares again by itself. To activate the level without"
+                    lack(reasons)
+                            + " Fix that or remove the member, and the leader compares again by itself. To activate the level without"
                             + " these hashes, restart the members with " + Remedy.listing(FoldedEntries.OVERRIDE) + ".",
                     RETRY_TIMEOUTS,
                     now);
@@ -167,7 +158,7 @@ final class EqualStatesCheck {
             state.emit(new Effect.Warn(why));
         }
         problem = why;
-        pauseNanos = Math.min(PAUSE_NANOS_MAX, Math.max(timeouts(timeoutsMin), 2 * pauseNanos));
+        pauseNanos = Math.min(timeouts(DIFFERENCE_RETRY_TIMEOUTS), Math.max(timeouts(timeoutsMin), 2 * pauseNanos));
         phase = Phase.PAUSED;
         phaseEnds = Deadline.after(now, pauseNanos);
     }

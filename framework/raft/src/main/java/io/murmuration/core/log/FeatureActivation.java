@@ -1,25 +1,23 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Deadline;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Raises the group's feature level and machine version when every member, learners included, allows a higher one. Not
- * thread-safe.
+ * Raises the group's machine version, and its feature level beyond {@link FeatureLevel#FLOOR}, when every member,
+ * learners included, allows a higher one. Not thread-safe.
  *
  * <p>Announcements only start the attempt: a member may have been stopped and rolled back since it sent one. The leader
  * then asks all members, and appends the activation only if all of them confirm within one election timeout. The
- * activation is a configuration entry, so it never overlaps with a membership change. A {@link EqualStatesCheck} may
- * hold the level back.
+ * activation is a configuration entry, so it never overlaps with a membership change.
  */
 final class FeatureActivation {
 
@@ -39,11 +37,9 @@ final class FeatureActivation {
     private final BooleanSupplier mayAppend;
     private final MembershipCoordinator.Appender appender;
     private final Support allowed;
-    private final EqualStatesCheck equalStates;
     private final long announcedBy;
     private final Map<Peer, Support> announced = new HashMap<>();
     private final Map<Peer, Support> confirmed = new HashMap<>();
-    private final Set<Peer> askedForVersion = new HashSet<>();
     private final Map<Peer, Integer> silentRounds = new HashMap<>();
     private long round;
     private long roundEnds = Deadline.NEVER;
@@ -56,7 +52,6 @@ final class FeatureActivation {
         this.term = term;
         this.mayAppend = () -> mayAppend.getAsBoolean() && !state.holdsActivation();
         this.appender = appender;
-        this.equalStates = new EqualStatesCheck(state);
         this.allowed = Support.of(state.settings().capabilities());
         this.announcedBy = now + ANNOUNCE_TIMEOUTS * state.settings().timeoutNanos();
     }
@@ -71,28 +66,13 @@ final class FeatureActivation {
 
     void confirmed(Peer peer, LogRpc.LevelConfirmed answer, long now) {
         Support support = new Support(answer.featureLevel(), answer.machineVersion());
-        if (answer.sequence() == NO_ROUND) {
-            announced(peer, support, now);
+        if (answer.sequence() != NO_ROUND && answer.sequence() != round) {
             return;
         }
-        if (answer.sequence() == round) {
+        if (answer.sequence() != NO_ROUND) {
             confirmed.put(peer, support);
-            // A member that was not asked for its version may have announced one since the round began.
-            int version = askedForVersion.contains(peer)
-                    ? support.machineVersion()
-                    : announced.getOrDefault(peer, Support.NONE).machineVersion();
-            announced(peer, new Support(support.featureLevel(), version), now);
         }
-    }
-
-    EqualStatesCheck equalStates() {
-        return equalStates;
-    }
-
-    void compared(Map<String, String> hashes, Map<String, String> reasons, long now) {
-        equalStates.compared(hashes, reasons, now);
-        blockedAt = NOT_BLOCKED;
-        step(now);
+        announced(peer, support, now);
     }
 
     /** Called before a configuration is appended, because a node that is added again may have been upgraded. */
@@ -104,11 +84,6 @@ final class FeatureActivation {
     OptionalInt versionOf(Peer peer) {
         Support support = peer.equals(state.self()) ? allowed : announced.get(peer);
         return support == null ? OptionalInt.empty() : OptionalInt.of(support.machineVersion());
-    }
-
-    /** Whether a higher level is likely to follow soon, so that a command that needs it is worth a retry. */
-    boolean expectsLevel(long now) {
-        return waits(now) && lowest(announced, allowed).raisesLevel(state.members());
     }
 
     /** Whether a higher machine version is likely to follow soon. */
@@ -126,16 +101,15 @@ final class FeatureActivation {
     /** Called when something was committed or announced, and at {@link #wakeAt}. */
     void step(long now) {
         Members members = state.members();
-        if (equalStates.step(now)) {
-            blockedAt = NOT_BLOCKED;
-        }
-        if (!allowed.raises(members) || blockedAt == state.membersIndex()) {
+        if (members.featureLevel() < FeatureLevel.FLOOR
+                || !allowed.raises(members)
+                || blockedAt == state.membersIndex()) {
             return;
         }
         if (Deadline.due(roundEnds, now)) {
             endIncompleteRound();
         }
-        if (!equalStates.toConfirm(lowest(announced, Support.NONE)).raises(members)) {
+        if (!lowest(announced, Support.NONE).raises(members)) {
             roundEnds = Deadline.NEVER;
             blockedAt = state.membersIndex();
             return;
@@ -146,19 +120,16 @@ final class FeatureActivation {
         Support common = lowest(confirmed, Support.NONE);
         if (common.raises(members) && mayAppend.getAsBoolean()) {
             roundEnds = Deadline.NEVER;
-            Support admitted = equalStates.admitted(common);
-            if (admitted.raises(members)) {
-                appender.append(admitted.activatedIn(members), now);
-            } else {
-                equalStates.confirmed();
-            }
+            appender.append(common.activatedIn(members), now);
         }
     }
 
     /** The members that keep the group below the level that this leader allows, once they have had time to announce. */
     List<String> heldBackBy(long now) {
         Members members = state.members();
-        if (!allowed.raisesLevel(members) || !Deadline.due(announcedBy, now)) {
+        if (members.featureLevel() < FeatureLevel.FLOOR
+                || !allowed.raisesLevel(members)
+                || !Deadline.due(announcedBy, now)) {
             return List.of();
         }
         return members.othersThan(state.self()).stream()
@@ -182,21 +153,15 @@ final class FeatureActivation {
     }
 
     long wakeAt() {
-        return Deadline.earlier(roundEnds, equalStates.wakeAt());
+        return roundEnds;
     }
 
     private void beginRound(long now) {
         round++;
         roundEnds = now + state.settings().timeoutNanos();
         confirmed.clear();
-        askedForVersion.clear();
         for (Peer peer : state.members().othersThan(state.self())) {
-            // Only a build that has announced a version can read the question.
-            boolean asksVersion = supportOf(peer).machineVersion() > 0;
-            if (asksVersion) {
-                askedForVersion.add(peer);
-            }
-            state.emit(new Effect.Send(peer.node(), new LogRpc.ConfirmLevel(term, round, asksVersion)));
+            state.emit(new Effect.Send(peer.node(), new LogRpc.ConfirmLevel(term, round, true)));
         }
     }
 

@@ -55,11 +55,10 @@ public record Lag(
     /**
      * @param bytes the limit of the entries
      * @param heapBytes the log's share of the heap, of which three quarters may hold the index of the entries
-     * @param evicts whether the entries themselves may leave the heap
      * @param logs how many logs share the node's limit
      * @param volumeBytes what the free disk space allows for all of them
      */
-    record Retention(long bytes, long heapBytes, boolean evicts, int logs, long volumeBytes) {}
+    record Retention(long bytes, long heapBytes, int logs, long volumeBytes) {}
 
     /** Whether the member will stay behind unless something changes. */
     public boolean persists() {
@@ -156,7 +155,7 @@ public record Lag(
     private double heapFor(Transfer timed, int factor) {
         double room = roomFor(timed, factor);
         double batches = growth == 0 ? 0 : room / growth * timed.batchRate();
-        return retention.evicts() ? batches * EvictedEntries.RECORD_INDEX_BYTES * 4 / 3 : room;
+        return batches * EvictedEntries.RECORD_INDEX_BYTES * 4 / 3;
     }
 
     private static long mebibytes(double bytes) {

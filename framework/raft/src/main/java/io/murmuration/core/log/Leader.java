@@ -77,6 +77,7 @@ final class Leader {
     private final long noOp;
     private final ArrayList<Read> reads = new ArrayList<>();
     private final MembershipCoordinator coordinator;
+    private final FloorActivation floor;
     private final FeatureActivation activation;
     private final PendingDryRun dryRun = new PendingDryRun();
     private final BatchGate gate;
@@ -131,6 +132,7 @@ final class Leader {
         this.askAt = at.nanos();
         this.clocks = at;
         this.beforeFirstCommand = hasNoCommand(state.tail()) && isYoung(state, at.millis());
+        this.floor = new FloorActivation(state, noOp, this::mayActivate, this::appendMembers);
         this.activation = new FeatureActivation(state, term, this::mayActivate, this::appendMembers, at.nanos());
         this.coordinator = new MembershipCoordinator(
                 state,
@@ -164,11 +166,11 @@ final class Leader {
     }
 
     private boolean mayActivate() {
-        return coordinator.isIdle() && !transfer.holdsBack();
+        return coordinator.isIdle() && !transfer.holdsBack() && !state.members().deleted();
     }
 
-    FeatureActivation activation() {
-        return activation;
+    FloorActivation floor() {
+        return floor;
     }
 
     long term() {
@@ -177,7 +179,7 @@ final class Leader {
 
     void propose(String node, Propose proposed, Moment at) {
         clocks = at;
-        Propose known = awaitsActivation(proposed, at.nanos()) ? null : known(node, proposed, at.nanos());
+        Propose known = awaitsActivation(at.nanos()) ? null : known(node, proposed, at.nanos());
         Propose message = known == null ? proposed : known;
         if (known == null || overloaded(Proposals.size(message), at)) {
             List<Long> sequences = new ArrayList<>(message.proposals().size());
@@ -191,51 +193,11 @@ final class Leader {
     }
 
     /**
-     * The sender retries such a message, so a new group accepts commands that arrive before its activation. Only the
-     * first command waits for a machine version, or for a level that only its fold may need, because any later one may
-     * as well be folded at the active ones.
+     * The sender retries such a message, so a new group accepts commands that arrive before its activations. Only the
+     * first command waits for a machine version, because any later one may as well be folded at the active one.
      */
-    private boolean awaitsActivation(Propose message, long now) {
-        if (beforeFirstCommand && activation.expectsVersion(now)) {
-            return true;
-        }
-        int active = state.members().featureLevel();
-        // Every fold works from this level on, so a rolling upgrade holds no command back.
-        boolean foldMayNeedIt = active < FeatureLevel.MANAGED_STATE
-                && (beforeFirstCommand || state.settings().capabilities().dryRuns());
-        return active < state.settings().capabilities().featureLevel()
-                && (foldMayNeedIt
-                        || !message.proposals().stream()
-                                .allMatch(
-                                        each -> isActive(SourcedCommand.unwrap(each.command())) && !losesCaller(each)))
-                && activation.expectsLevel(now);
-    }
-
-    /** A fold may decide by the caller, so it must not take such a command for one of the application's own. */
-    private boolean losesCaller(Proposal proposal) {
-        return SourcedCommand.hasCaller(proposal.command())
-                && state.members().featureLevel() < FeatureLevel.LOGGED_RESULTS;
-    }
-
-    private boolean isActive(Encoded command) {
-        SystemCommand intervention = SystemCommand.of(command);
-        if (intervention != null) {
-            return state.members().featureLevel() >= intervention.featureLevel();
-        }
-        int active = state.members().featureLevel();
-        if (!KeyedCommand.isKeyed(command)) {
-            return levelOf(command) <= active;
-        }
-        if (KeyedCommand.hasAccount(command)
-                || (KeyedCommand.hasSpellings(command) && active < FeatureLevel.CHECKED_REPLAY)) {
-            return false;
-        }
-        return active >= FeatureLevel.LATEST
-                || (active >= FeatureLevel.MANAGED_STATE && levelOf(KeyedCommand.commandOf(command)) <= active);
-    }
-
-    private int levelOf(Encoded command) {
-        return state.settings().capabilities().levelOf().applyAsInt(command);
+    private boolean awaitsActivation(long now) {
+        return !floor.isApplied() || (beforeFirstCommand && activation.expectsVersion(now));
     }
 
     private boolean isKnown(Encoded command, long now) {
@@ -258,19 +220,20 @@ final class Leader {
      */
     private @Nullable Propose known(String node, Propose message, long now) {
         List<Long> unknown = new ArrayList<>(0);
-        List<Long> inactive = new ArrayList<>(0);
+        List<Long> unsupported = new ArrayList<>(0);
         for (Proposal each : message.proposals()) {
             Encoded command = SourcedCommand.unwrap(each.command());
-            if (!isActive(command) || losesCaller(each)) {
-                inactive.add(each.sequence());
+            if (KeyedCommand.isKeyed(command) && KeyedCommand.hasAccount(command)) {
+                // Only the leader's dry run assigns a key to an account.
+                unsupported.add(each.sequence());
             } else if (!isKnown(command, now)) {
                 if (SystemCommand.of(command) == null && rollout.leavesToOthers(KeyedCommand.commandOf(command), now)) {
                     return null;
                 }
-                (SystemCommand.of(command) == null ? unknown : inactive).add(each.sequence());
+                (SystemCommand.of(command) == null ? unknown : unsupported).add(each.sequence());
             }
         }
-        if (unknown.isEmpty() && inactive.isEmpty()) {
+        if (unknown.isEmpty() && unsupported.isEmpty()) {
             return message;
         }
         if (!unknown.isEmpty()) {
@@ -282,13 +245,13 @@ final class Leader {
                             unknown,
                             versions.areMixed(state.members()) || releases.codeDiffers()));
         }
-        if (!inactive.isEmpty()) {
+        if (!unsupported.isEmpty()) {
             refuse(
                     node,
-                    new Refused(message.gatewayId(), message.batch(), inactive, Refusal.UNKNOWN_TYPE, own(), true));
+                    new Refused(message.gatewayId(), message.batch(), unsupported, Refusal.UNKNOWN_TYPE, own(), true));
         }
         List<Proposal> known = message.proposals().stream()
-                .filter(each -> !unknown.contains(each.sequence()) && !inactive.contains(each.sequence()))
+                .filter(each -> !unknown.contains(each.sequence()) && !unsupported.contains(each.sequence()))
                 .toList();
         return new Propose(message.gatewayId(), message.batch(), message.session(), message.lowest(), known);
     }
@@ -326,7 +289,7 @@ final class Leader {
     }
 
     void open(String node, Open message, Moment at) {
-        if (overloaded(Proposals.OPEN_BYTES, at)) {
+        if (!floor.isApplied() || overloaded(Proposals.OPEN_BYTES, at)) {
             refuse(node, overload(message.gatewayId(), message.batch(), List.of(), Proposals.OPEN_BYTES, at));
             return;
         }
@@ -388,8 +351,7 @@ final class Leader {
     /** No final result is sent: the client's own replica learns of the deletion like every other. */
     private AdminResponse delete(long now) {
         if (!state.hasLineage()) {
-            return new AdminResponse.Declined("A group can be deleted once feature level " + FeatureLevel.LINEAGE
-                    + " is active. Upgrade all members, and start or replace those that are missing.");
+            return new AdminResponse.InProgress("The deletion is waiting for the activation of a feature level.");
         }
         if (!state.members().deleted()) {
             if (!coordinator.isIdle() || transfer.holdsBack()) {
@@ -515,7 +477,7 @@ final class Leader {
             versions.onAnnouncement(from, announcement.names());
             rollout.announced(from, announcement);
             promotion.announced(from, announcement);
-            activation.equalStates().announced(from, known.sequence(), now);
+            floor.equalStates().announced(from, known.sequence(), now);
             activation.announced(from, new Support(announcement.featureLevel(), announcement.machineVersion()), now);
             settings.announced(from, announcement.settings());
             disks.announced(from, announcement.disk());
@@ -540,6 +502,7 @@ final class Leader {
         if (gate.folded(busyNanos, now)) {
             flush(now);
         }
+        floor.step(now);
     }
 
     /** Called when more of this node's log has become durable. */
@@ -597,6 +560,7 @@ final class Leader {
         deadlines.wake(dryRun.reserved(), gate.latency(), gate.heldBy(), now);
         replication.wake(now);
         coordinator.wake(now);
+        floor.step(now);
         activation.step(now);
         if (promotion.wake(now)) {
             coordinator.step(now);
@@ -624,7 +588,8 @@ final class Leader {
         long at = Deadline.earlier(Deadline.earlier(replication.wakeAt(), coordinator.wakeAt()), transfer.wakeAt());
         at = Deadline.earlier(at, Deadline.earlier(rollout.wakeAt(), promotion.wakeAt()));
         at = Deadline.earlier(at, Deadline.earlier(deadlines.wakeAt(), gate.wakeAt()));
-        return Deadline.earlier(Deadline.earlier(at, dryRun.wakeAt()), activation.wakeAt());
+        at = Deadline.earlier(at, Deadline.earlier(floor.wakeAt(), activation.wakeAt()));
+        return Deadline.earlier(at, dryRun.wakeAt());
     }
 
     /** Ends the leadership and refuses all pending proposals and reads. */
@@ -661,8 +626,8 @@ final class Leader {
                 LogView.followers(replication, now),
                 activation.heldBackBy(now),
                 activation.versionHeldBackBy(now),
-                activation.equalStates().comparison() != 0,
-                activation.equalStates().problem(),
+                floor.equalStates().comparison() != 0,
+                floor.equalStates().problem(),
                 settings.notices());
     }
 
@@ -685,6 +650,7 @@ final class Leader {
         flush(now);
         replication.feedAll(now);
         coordinator.step(now);
+        floor.step(now);
         activation.step(now);
         transfer.advanced(now);
         if (state.commit() > before && state.members().deleted()) {

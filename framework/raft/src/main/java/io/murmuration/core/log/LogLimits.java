@@ -1,6 +1,5 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.flow.Pipeline;
 
 /**
@@ -28,7 +27,6 @@ final class LogLimits {
 
     private final LogState state;
     private long share = Long.MAX_VALUE;
-    private long lastScarceShare = Long.MAX_VALUE;
     private boolean strict;
     private long diskShare = Long.MAX_VALUE;
     private long diskBytesMax = Long.MAX_VALUE;
@@ -43,7 +41,6 @@ final class LogLimits {
 
     void shareHeap(long bytes, boolean enforced) {
         share = bytes;
-        lastScarceShare = bytes == Long.MAX_VALUE ? lastScarceShare : bytes;
         strict = enforced;
     }
 
@@ -126,9 +123,7 @@ final class LogLimits {
     /** The same if only the heap and the disk matter, and not the time that a start takes to read the log. */
     long affordableBytes() {
         LogTail tail = state.tail();
-        // Eviction ends the scarcity here, but would not after a rollback.
-        long loadable = tail.evictedBytes() > 0 ? lastScarceShare : share;
-        double bytes = (double) (mayOutgrowHeap() ? diskShare : Math.min(diskShare, loadable));
+        double bytes = (double) diskShare;
         if (tail.indexBytesAfter(0) > heapBytes() / 4) {
             bytes = Math.min(bytes, (double) heapBytes() * tail.evictedBytes() / tail.indexBytesAfter(0));
         }
@@ -154,22 +149,17 @@ final class LogLimits {
         return Math.max(1, Math.min(retainedBytesMax(), (long) indexable));
     }
 
-    /** Without a stored commit index, a replay can evict nothing. */
     private long retainedBytesMax() {
-        return state.hasLineage() ? retainedDiskBytesMax() : Math.min(retainedDiskBytesMax(), bytesMax());
-    }
-
-    private long retainedDiskBytesMax() {
         return Math.min(diskBytesMax, retainableDiskBytes);
     }
 
     Lag.Retention retention() {
-        return new Lag.Retention(retainedDiskBytesMax(), heapBytes(), state.hasLineage(), logs, volumeBytes);
+        return new Lag.Retention(retainedBytesMax(), heapBytes(), logs, volumeBytes);
     }
 
     /** The setting that determines {@link #floor}. */
     String retentionSetting() {
-        return (retainableBytes(0) == retainedDiskBytesMax() ? LogView.Limit.DISK : heapLimit()).setting();
+        return (retainableBytes(0) == retainedBytesMax() ? LogView.Limit.DISK : heapLimit()).setting();
     }
 
     /** The limit that a leader is closest to with this many more bytes. It refuses proposals that would exceed it. */
@@ -181,9 +171,7 @@ final class LogLimits {
         LogTail tail = state.tail();
         long snapshot = Math.min(state.prefix().index(), state.applied());
         long done = Math.min(state.applied(), state.durability().durable());
-        long settled = mayOutgrowHeap() ? done : Math.min(snapshot, done);
-        return new LogView.Usage(tail.bytesAfter(settled) + added, bytesMax(), heapLimit())
-                .orFuller(new LogView.Usage(tail.bytesAfter(done) + added, waitingBytesMax(), heapLimit()))
+        return new LogView.Usage(tail.bytesAfter(done) + added, Math.min(bytesMax(), waitingBytesMax()), heapLimit())
                 .orFuller(new LogView.Usage(tail.bytesAfter(snapshot) + added, diskLimit, LogView.Limit.DISK))
                 .orFuller(new LogView.Usage(tail.indexBytesAfter(snapshot), indexBytesMax(), heapLimit()));
     }
@@ -196,18 +184,11 @@ final class LogLimits {
         LogTail tail = state.tail();
         long unapplied = tail.bytesAfter(state.applied());
         // One result may exceed any limit, and waiting frees nothing once the Machine has applied all that it can.
-        boolean exempt =
-                state.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS && state.applied() >= state.commit();
-        long held = mayOutgrowHeap() ? unapplied : tail.bytes();
-        return (exempt || held + added <= 2 * state.settings().logBytesMax())
+        boolean exempt = state.applied() >= state.commit();
+        return (exempt || unapplied + added <= 2 * state.settings().logBytesMax())
                 && tail.bytesAfter(state.durability().durable()) <= waitingBytesMax()
                 && ((tail.bytes() - unapplied) / 2 <= diskBytesMax || added < overdraftBytes)
                 && tail.indexBytesAfter(0) <= bytesMax();
-    }
-
-    /** What a rollback would load into the heap, and only a new snapshot can free. */
-    long rollbackBytes() {
-        return mayOutgrowHeap() ? 0 : state.tail().bytesAfter(state.prefix().index());
     }
 
     private long waitingBytesMax() {
@@ -220,10 +201,5 @@ final class LogLimits {
 
     private LogView.Limit heapLimit() {
         return bytesMax() < state.settings().logBytesMax() ? LogView.Limit.NODE_HEAP : LogView.Limit.HEAP;
-    }
-
-    /** Below this level, the node may be rolled back to a release that loads the whole log into the heap. */
-    private boolean mayOutgrowHeap() {
-        return state.members().featureLevel() >= FeatureLevel.CHECKED_REPLAY;
     }
 }

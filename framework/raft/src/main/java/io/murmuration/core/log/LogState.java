@@ -167,13 +167,13 @@ final class LogState {
     }
 
     /**
-     * A new machine version waits for the replay, at which the release may yet refuse the data and need a rollback. A
-     * new group is exempt from any hold, because its first command may need a level.
+     * A new machine version waits for the replay, at which the release may yet refuse the data and need a rollback. The
+     * {@link FloorActivation} is never held.
      */
     boolean holdsActivation() {
         boolean unproven = applied() < replaysUntil
                 && settings.capabilities().machineVersion() > members().machineVersion();
-        return members().featureLevel() > FeatureLevel.BASE && (unproven || activationHeld.getAsBoolean());
+        return unproven || activationHeld.getAsBoolean();
     }
 
     LinkWindows links() {

@@ -7,13 +7,10 @@ import io.murmuration.core.model.ClientRpc.Proposal;
 import io.murmuration.core.model.ClientRpc.Propose;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.ClientRpc.Refused;
-import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.flow.Patience;
-import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -156,12 +153,11 @@ final class Proposals {
         }
         List<Long> sequences = new ArrayList<>(fresh.size());
         List<Payload> payloads = new ArrayList<>(fresh.size());
-        boolean logsSources = state.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS;
         for (Proposal proposal : fresh) {
             highest = Math.max(highest, proposal.sequence());
             sequences.add(proposal.sequence());
-            Encoded command = logsSources ? proposal.command() : SourcedCommand.unwrap(proposal.command());
-            payloads.add(new Payload.Proposed(message.session(), proposal.sequence(), message.lowest(), command));
+            payloads.add(
+                    new Payload.Proposed(message.session(), proposal.sequence(), message.lowest(), proposal.command()));
         }
         // The messages of one session must not overtake each other.
         Kind kind = earlier == null ? Kind.of(fresh) : earlier.element().kind;

@@ -291,13 +291,13 @@ public final class ReplicatedLog {
 
     /** {@return the number of the comparison of states that an activation waits for, or 0} */
     public long comparison() {
-        return leader == null ? 0 : leader.activation().equalStates().comparison();
+        return leader == null ? 0 : leader.floor().equalStates().comparison();
     }
 
     /** Handles the end of a {@link #comparison}, with each node's hash or the reason why it has none. */
     public List<Effect> compared(long number, Map<String, String> hashes, Map<String, String> reasons, long now) {
         if (leader != null && number == comparison()) {
-            leader.activation().compared(hashes, reasons, now);
+            leader.floor().compared(hashes, reasons, now);
         }
         return state.takeEffects();
     }
@@ -629,10 +629,10 @@ public final class ReplicatedLog {
         return state.tail().memoryBytes() + state.evictedHeapBytes();
     }
 
-    /** {@return what counts against the node's memory, which includes evicted entries that a rollback would load} */
+    /** {@return what counts against the node's memory, which includes queued proposals and pieces of entries} */
     public long chargedBytes() {
         long pieces = leader == null ? follower.pieceBytes() : leader.pieceBytes();
-        return Math.max(bytes(), state.limits().rollbackBytes()) + proposals.queueBytes() + pieces;
+        return bytes() + proposals.queueBytes() + pieces;
     }
 
     /** {@return the limit of {@link #bytes}, as far as entries are committed and durable} */

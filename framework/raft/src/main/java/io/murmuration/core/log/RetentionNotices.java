@@ -1,6 +1,5 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc.RetainAfter;
 import io.murmuration.core.model.time.Deadline;
 import java.util.Collection;
@@ -31,9 +30,7 @@ final class RetentionNotices {
 
     /** On the hot path. */
     boolean isDue(long now) {
-        return Deadline.due(dueAt, now)
-                && state.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS
-                && state.memoryPolicy().isDownloadCostly();
+        return Deadline.due(dueAt, now) && state.memoryPolicy().isDownloadCostly();
     }
 
     /** Takes the indexes after which the members need entries. It sends nothing while none of them lags. */

@@ -6,7 +6,7 @@ import io.murmuration.core.model.Members;
 /** The highest feature level and machine version that one member, or each of several, allows to be activated. */
 record Support(int featureLevel, int machineVersion) {
     /** What is assumed of a member that has announced nothing. */
-    static final Support NONE = new Support(FeatureLevel.BASE, 0);
+    static final Support NONE = new Support(FeatureLevel.FLOOR, 0);
 
     static Support activeIn(Members members) {
         return new Support(members.featureLevel(), members.machineVersion());
@@ -29,10 +29,8 @@ record Support(int featureLevel, int machineVersion) {
         return featureLevel > members.featureLevel();
     }
 
-    /** A configuration can store a version only from {@link FeatureLevel#MANAGED_STATE} on. */
     boolean raisesVersion(Members members) {
-        return machineVersion > members.machineVersion()
-                && Math.max(featureLevel, members.featureLevel()) >= FeatureLevel.MANAGED_STATE;
+        return machineVersion > members.machineVersion();
     }
 
     /** The configuration that activates this. It lowers neither number. */

@@ -9,7 +9,10 @@ public sealed interface ElectionRpc extends Rpc {
      */
     long term();
 
-    /** The sender's wall clock in milliseconds since 1970, or 0. Votes and heartbeats have it from feature level 8. */
+    /**
+     * The sender's wall clock in milliseconds since 1970, or 0 if this kind of message has none; see
+     * {@code OlderPeerCheck}.
+     */
     default long clockMillis() {
         return 0;
     }
@@ -71,7 +74,7 @@ public sealed interface ElectionRpc extends Rpc {
      * @param round the number of the heartbeat round within this term
      * @param doze whether the group is idle and the leader wants to become quiescent: it then sends heartbeats rarely,
      *     and its node's liveness messages replace them
-     * @param slow how the leader is slow; always {@link Slowness#NONE} below feature level 8
+     * @param slow how the leader is slow
      */
     record Heartbeat(long term, long round, boolean doze, Slowness slow, long clockMillis) implements ElectionRpc {
         /** A heartbeat without a clock. */
@@ -131,10 +134,10 @@ public sealed interface ElectionRpc extends Rpc {
             boolean dozes,
             long clockMillis)
             implements ElectionRpc {
-        /** The priority of a node that should lead only if no other can. It is sent from feature level 8. */
+        /** The priority of a node that should lead only if no other can. */
         public static final int UNFIT = -1;
 
-        /** The priority of a node on which a replica is catching up after its start. It is sent from level 8. */
+        /** The priority of a node on which a replica is catching up after its start. */
         public static final int CATCHING_UP = -2;
 
         /** {@return whether the responder should lead only if no other voter can} */

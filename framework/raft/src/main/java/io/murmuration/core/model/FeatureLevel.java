@@ -1,12 +1,13 @@
 package io.murmuration.core.model;
 
 /**
- * Feature levels. A group's level is part of its {@link Members} and only rises. Nothing that needs a level is logged
- * or stored before the entry that activates it, so members can be rolled back until then.
+ * Feature levels. A group's level is part of its {@link Members} and only rises. A group works only from {@link #FLOOR}
+ * on, and the lower levels name the rules by which stored entries are read and replayed. Nothing that needs a higher
+ * level is logged or stored before the entry that activates it, so members can be rolled back until then.
  */
 public final class FeatureLevel {
 
-    /** The level of every group before its first activation. All builds support it. */
+    /** The level of every group before its first activation. */
     public static final int BASE = 0;
 
     /** Commands and snapshots may use the tagged encoding of user values. */
@@ -42,9 +43,12 @@ public final class FeatureLevel {
 
     /**
      * A machine of entities refuses a caller's command whose reply is too large to send, and a node announces that it
-     * is unfit to lead. This level is not released, so its rules may still change.
+     * is unfit to lead.
      */
     public static final int BOUNDED_REPLIES = 8;
+
+    /** The level that a leader activates before any session, command, timer or effect. */
+    public static final int FLOOR = BOUNDED_REPLIES;
 
     /** The highest level that this build supports. */
     public static final int LATEST = BOUNDED_REPLIES;

@@ -198,7 +198,7 @@ class PeerMonitorTest {
     @Test
     void aRecoveredGroupWithALeaderKeepsLookingForItsPredecessor() {
         PeerMonitor monitor = monitor(members("n1"), members("n1"));
-        monitor.levelIs(FeatureLevel.LINEAGE, Predecessors.NONE.recovering(OTHER));
+        monitor.continues(Predecessors.NONE.recovering(OTHER));
         monitor.leaderKnown(true, 0);
         for (long now = 0; now < 100 * T; now += T / 2) {
             if (now == 50 * T) {
@@ -214,7 +214,7 @@ class PeerMonitorTest {
     private boolean supersedes(Predecessors predecessors) {
         effects.clear();
         PeerMonitor monitor = monitor(members("n1"), members("n1"));
-        monitor.levelIs(FeatureLevel.LINEAGE, predecessors);
+        monitor.continues(predecessors);
         monitor.tick(List.of("n2"), 0);
         assertThat(effects).doesNotContain("n2 Supersedes");
         monitor.on(new Peer("n2", OTHER), OTHER, new FoundingRpc.BootstrapProbe(), 0);

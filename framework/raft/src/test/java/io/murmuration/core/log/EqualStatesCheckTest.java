@@ -177,7 +177,7 @@ final class EqualStatesCheckTest {
     }
 
     private void lead(Members members) {
-        Capabilities capabilities = new Capabilities(7, Set.of(), command -> 0, command -> Set.of(), Map.of(), true, 1);
+        Capabilities capabilities = new Capabilities(8, Set.of(), command -> Set.of(), Map.of(), true, 1);
         log = new ReplicatedLog(
                 peer("l"),
                 new LogSettings(Logs.T, 64 << 20, 0, false, command -> true, Set.of(), capabilities),

@@ -20,7 +20,6 @@ import io.murmuration.core.model.LogRpc.TypesKnown;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Recovered;
-import io.murmuration.core.model.request.KeyedCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,12 +32,16 @@ class FeatureActivationTest {
 
     private static final long T = Logs.T.toNanos();
     private static final long TERM = 1;
-    private static final Members THREE = Logs.members("a", "b", "l");
-    private static final Set<String> RELEASE = Set.of("Join");
-    private static final Set<String> UPGRADED = Set.of("Join", "Tier#", "Tier#BASIC", "Tier#GOLD", "feature-level=1");
+    private static final int FLOOR = FeatureLevel.FLOOR;
+    private static final int NEXT = FLOOR + 1;
+    private static final Members THREE = Logs.members("a", "b", "l").withFeatureLevel(FLOOR);
+    private static final Members ALONE = Logs.members("l").withFeatureLevel(FLOOR);
+    private static final Set<String> RELEASE = Set.of("Join", "feature-level=" + FLOOR);
+    private static final Set<String> UPGRADED =
+            Set.of("Join", "Tier#", "Tier#BASIC", "Tier#GOLD", "feature-level=" + NEXT);
 
-    /** The serializer's id is the level, and the one byte the enum constant. */
-    private static final Encoded TAGGED = new Encoded(1, "Join", new byte[] {0});
+    /** The one byte is the enum constant. */
+    private static final Encoded BASIC = new Encoded(0, "Join", new byte[] {0});
 
     private static final Encoded GOLD = new Encoded(0, "Join", new byte[] {1});
 
@@ -46,9 +49,10 @@ class FeatureActivationTest {
         Capabilities capabilities = new Capabilities(
                 allowed,
                 Set.of("Tier#", "Tier#BASIC", "Tier#GOLD"),
-                Encoded::serializer,
                 command -> Set.of("Join", command.bytes()[0] == 0 ? "Tier#BASIC" : "Tier#GOLD"),
-                Map.of());
+                Map.of(),
+                false,
+                0);
         ReplicatedLog log = new ReplicatedLog(
                 peer(self),
                 new LogSettings(Logs.T, 64 << 20, 0, false, command -> true, Set.of("Join"), capabilities),
@@ -91,23 +95,23 @@ class FeatureActivationTest {
 
     @Test
     void activatesWhenAllMembersHaveAnnouncedAndConfirmed() {
-        ReplicatedLog log = leader(THREE, 1);
+        ReplicatedLog log = leader(THREE, NEXT);
 
         assertThat(sent(announce(log, "a", UPGRADED, 0), "a", ConfirmLevel.class))
                 .isEmpty();
         assertThat(sent(announce(log, "b", UPGRADED, 0), "a", ConfirmLevel.class))
                 .hasSize(1);
-        confirm(log, "a", 1, 1, 0);
-        assertThat(level(log)).isZero();
-        confirm(log, "b", 1, 1, 0);
+        confirm(log, "a", 1, NEXT, 0);
+        assertThat(level(log)).isEqualTo(FLOOR);
+        confirm(log, "b", 1, NEXT, 0);
 
-        assertThat(log.entry(2).payload()).isEqualTo(new Payload.MembersSet(THREE.withFeatureLevel(1)));
-        assertThat(refusals(log, TAGGED, 0)).isEmpty();
+        assertThat(log.entry(2).payload()).isEqualTo(new Payload.MembersSet(THREE.withFeatureLevel(NEXT)));
+        assertThat(refusals(log, BASIC, 0)).isEmpty();
     }
 
     @Test
     void namesTheMembersThatHoldTheLevelBackOnceTheyHadTimeToAnnounce() {
-        ReplicatedLog log = leader(THREE, 1);
+        ReplicatedLog log = leader(THREE, NEXT);
         announce(log, "a", UPGRADED, 0);
         announce(log, "b", RELEASE, 0);
 
@@ -118,13 +122,13 @@ class FeatureActivationTest {
 
     @Test
     void asksAMemberThatReturnsDuringTheLastRound() {
-        ReplicatedLog log = leader(THREE, 1);
+        ReplicatedLog log = leader(THREE, NEXT);
         announce(log, "a", UPGRADED, 0);
         announce(log, "b", UPGRADED, 0);
         long last = FeatureActivation.ROUNDS_MAX;
         for (long round = 2; round <= last; round++) {
             log.wake((round - 1) * T);
-            confirm(log, "a", round, 1, (round - 1) * T);
+            confirm(log, "a", round, NEXT, (round - 1) * T);
         }
 
         announce(log, "b", UPGRADED, last * T - 1);
@@ -134,8 +138,8 @@ class FeatureActivationTest {
 
     @Test
     void keepsPromptingForAnnouncementsWhileQuiescent() {
-        ReplicatedLog pending = leader(THREE, 1);
-        ReplicatedLog active = leader(THREE.withFeatureLevel(1), 1);
+        ReplicatedLog pending = leader(THREE, NEXT);
+        ReplicatedLog active = leader(THREE.withFeatureLevel(NEXT), NEXT);
         for (ReplicatedLog log : List.of(pending, active)) {
             log.wake(T / 2);
             long sequence = 2;
@@ -149,8 +153,8 @@ class FeatureActivationTest {
 
     @Test
     void repeatsALostAnnouncementSoon() {
-        ReplicatedLog log = log("a", THREE, 1);
-        LogRpc probe = Logs.append(TERM, 1, EntryId.NONE, List.of(), 0);
+        ReplicatedLog log = log("a", THREE, NEXT);
+        LogRpc probe = new LogRpc.RetainAfter(TERM, 0, 0);
         log.receive(peer("l"), probe, 0);
 
         assertThat(sent(log.receive(peer("l"), probe, T), "l", TypesKnown.class))
@@ -161,63 +165,64 @@ class FeatureActivationTest {
 
     @Test
     void activatesAloneAtOnce() {
-        assertThat(level(leader(Logs.members("l"), 1))).isOne();
-        assertThat(level(leader(Logs.members("l"), 0))).isZero();
+        assertThat(level(leader(ALONE, NEXT))).isEqualTo(NEXT);
+        assertThat(level(leader(ALONE, FLOOR))).isEqualTo(FLOOR);
     }
 
     @Test
-    void sendsNothingNewWhileAMemberRunsTheRelease() {
-        ReplicatedLog log = leader(THREE, 1);
+    void asksNoMemberWhileOneRunsThePreviousRelease() {
+        ReplicatedLog log = leader(THREE, NEXT);
         List<Effect> effects = new ArrayList<>(announce(log, "a", UPGRADED, 0));
         effects.addAll(announce(log, "b", RELEASE, 0));
         effects.addAll(log.wake(10 * T));
 
-        assertThat(Logs.all(effects, Effect.Send.class))
-                .allMatch(send -> send.message() instanceof LogRpc.AppendEntries);
-        assertThat(refusals(log, TAGGED, 0)).containsExactly(Refusal.UNKNOWN_TYPE);
+        assertThat(Logs.all(effects, Effect.Send.class)).noneMatch(send -> send.message() instanceof ConfirmLevel);
+        assertThat(level(log)).isEqualTo(FLOOR);
     }
 
     @Test
     void waitsForLearnersToo() {
-        ReplicatedLog log = leader(new Members(List.of(peer("a"), peer("l")), List.of(), List.of(peer("b"))), 1);
+        ReplicatedLog log = leader(
+                new Members(List.of(peer("a"), peer("l")), List.of(), List.of(peer("b"))).withFeatureLevel(FLOOR),
+                NEXT);
         announce(log, "a", UPGRADED, 0);
-        confirm(log, "a", 1, 1, 0);
+        confirm(log, "a", 1, NEXT, 0);
 
-        assertThat(level(log)).isZero();
+        assertThat(level(log)).isEqualTo(FLOOR);
     }
 
     @Test
     void aMemberThatHoldsBackSinceItsAnnouncementPreventsTheActivation() {
-        ReplicatedLog log = leader(THREE, 1);
+        ReplicatedLog log = leader(THREE, NEXT);
         announce(log, "a", UPGRADED, 0);
         announce(log, "b", UPGRADED, 0);
-        confirm(log, "a", 1, 0, 0);
-        confirm(log, "b", 1, 1, 0);
+        confirm(log, "a", 1, FLOOR, 0);
+        confirm(log, "b", 1, NEXT, 0);
 
-        assertThat(level(log)).isZero();
+        assertThat(level(log)).isEqualTo(FLOOR);
     }
 
     @Test
     void ignoresAConfirmationOfAnEarlierRound() {
-        ReplicatedLog log = leader(THREE, 1);
+        ReplicatedLog log = leader(THREE, NEXT);
         announce(log, "a", UPGRADED, 0);
         announce(log, "b", UPGRADED, 0);
         log.wake(T);
-        confirm(log, "a", 1, 1, T);
-        confirm(log, "b", 2, 1, T);
-        assertThat(level(log)).isZero();
+        confirm(log, "a", 1, NEXT, T);
+        confirm(log, "b", 2, NEXT, T);
+        assertThat(level(log)).isEqualTo(FLOOR);
 
-        confirm(log, "a", 2, 1, T);
-        assertThat(level(log)).isOne();
+        confirm(log, "a", 2, NEXT, T);
+        assertThat(level(log)).isEqualTo(NEXT);
     }
 
     @Test
     void stopsAskingASilentMemberUntilItAnnouncesAgain() {
-        ReplicatedLog log = leader(THREE, 1);
+        ReplicatedLog log = leader(THREE, NEXT);
         announce(log, "a", UPGRADED, 0);
         List<Effect> effects = new ArrayList<>(announce(log, "b", UPGRADED, 0));
         for (int round = 1; round <= 2 * FeatureActivation.ROUNDS_MAX; round++) {
-            confirm(log, "a", Math.min(round, FeatureActivation.ROUNDS_MAX), 1, (round - 1) * T);
+            confirm(log, "a", Math.min(round, FeatureActivation.ROUNDS_MAX), NEXT, (round - 1) * T);
             effects.addAll(log.wake(round * T));
         }
 
@@ -228,95 +233,64 @@ class FeatureActivationTest {
 
     @Test
     void stopsWaitingForASilentMemberWhileAnotherKeepsAnnouncing() {
-        ReplicatedLog log = leader(THREE, 1);
+        ReplicatedLog log = leader(THREE, NEXT);
         announce(log, "a", UPGRADED, 0);
         announce(log, "b", UPGRADED, 0);
         int rounds = 2 * FeatureActivation.ROUNDS_MAX;
         for (int round = 1; round <= rounds; round++) {
             log.wake(round * T);
             announce(log, "a", UPGRADED, round * T);
-            confirm(log, "a", round + 1, 1, round * T);
+            confirm(log, "a", round + 1, NEXT, round * T);
         }
 
-        assertThat(refusals(log, TAGGED, rounds * T)).containsExactly(Refusal.UNKNOWN_TYPE);
+        assertThat(log.view(rounds * T).leading().holdingBack()).containsExactly("b");
     }
 
     @Test
-    void aNewLeaderHasATaggedCommandRetriedWhileItExpectsAnnouncements() {
-        ReplicatedLog log = leader(THREE, 1);
+    void aRollingUpgradeHoldsBackNoCommand() {
+        ReplicatedLog log = leader(THREE, NEXT);
 
-        assertThat(refusals(log, TAGGED, 0)).containsExactly(Refusal.OVERLOADED);
-        assertThat(refusals(log, TAGGED, FeatureActivation.ANNOUNCE_TIMEOUTS * T))
-                .containsExactly(Refusal.UNKNOWN_TYPE);
-    }
-
-    @Test
-    void aRollingUpgradeHoldsBackNoCommandThatTheActiveLevelAllows() {
-        ReplicatedLog log = leader(THREE.withFeatureLevel(FeatureLevel.PENDING_WORK), FeatureLevel.LATEST);
-
-        assertThat(refusals(log, TAGGED, 0)).isEmpty();
-    }
-
-    @Test
-    void theFirstCommandOfAnOldGroupDoesNotWaitForAnActivation() {
-        ReplicatedLog log = leader(THREE, FeatureLevel.LATEST);
-        Encoded plain = new Encoded(0, "Join", new byte[] {0});
-        assertThat(refusals(log, plain, 0)).containsExactly(Refusal.OVERLOADED);
-
-        log.fence(TERM + 1, 2, 0);
-        log.lead(TERM + 1, new Moment(0, 60_000));
-
-        assertThat(refusals(log, plain, 0)).isEmpty();
-    }
-
-    @Test
-    void anIdempotencyKeyDoesNotLowerTheLevelThatItsCommandNeeds() {
-        ReplicatedLog log = leader(THREE.withFeatureLevel(FeatureLevel.MANAGED_STATE), FeatureLevel.MANAGED_STATE);
-        Encoded later = new Encoded(FeatureLevel.PENDING_WORK, "Join", new byte[] {0});
-
-        assertThat(refusals(log, new KeyedCommand("a", 1, later).wrapped(), 0)).containsExactly(Refusal.UNKNOWN_TYPE);
-        assertThat(refusals(log, new KeyedCommand("b", 1, TAGGED).wrapped(), 0)).isEmpty();
+        assertThat(refusals(log, BASIC, 0)).isEmpty();
     }
 
     @Test
     void aLeaderActivatesOnlyAfterItsHold() {
         AtomicBoolean held = new AtomicBoolean(true);
-        ReplicatedLog log = log("l", Logs.members("l").withFeatureLevel(6), 7);
+        ReplicatedLog log = log("l", ALONE, NEXT);
         log.holdActivationWhile(held::get);
         log.lead(TERM, new Moment(0, 1_000));
         log.written(1, 0);
         log.wake(T);
-        assertThat(level(log)).isEqualTo(6);
+        assertThat(level(log)).isEqualTo(FLOOR);
 
         held.set(false);
         log.wake(2 * T);
-        assertThat(level(log)).isEqualTo(7);
+        assertThat(level(log)).isEqualTo(NEXT);
     }
 
     @Test
-    void aFollowerWithAHoldConfirmsOnlyAGroupsFirstLevel() {
-        Map.of(THREE, 7, THREE.withFeatureLevel(6), 6).forEach((members, confirmed) -> {
-            ReplicatedLog log = log("a", members, 7);
-            log.holdActivationWhile(() -> true);
-            assertThat(sent(log.receive(peer("l"), new ConfirmLevel(TERM, 1), 0), "l", LevelConfirmed.class))
-                    .containsExactly(new LevelConfirmed(TERM, 1, confirmed));
-        });
+    void aFollowerWithAHoldConfirmsOnlyTheActiveLevel() {
+        ReplicatedLog log = log("a", THREE, NEXT);
+        log.holdActivationWhile(() -> true);
+
+        assertThat(sent(log.receive(peer("l"), new ConfirmLevel(TERM, 1), 0), "l", LevelConfirmed.class))
+                .containsExactly(new LevelConfirmed(TERM, 1, FLOOR));
     }
 
     @Test
     void aFollowerAnnouncesAndConfirmsWhatItAllows() {
-        List<Effect> upgraded = log("a", THREE, 1).receive(peer("l"), new ConfirmLevel(TERM, 7), 0);
-        List<Effect> held = log("a", THREE, 0).receive(peer("l"), new ConfirmLevel(TERM, 7), 0);
+        List<Effect> upgraded = log("a", THREE, NEXT).receive(peer("l"), new ConfirmLevel(TERM, 7), 0);
+        List<Effect> held = log("a", THREE, FLOOR).receive(peer("l"), new ConfirmLevel(TERM, 7), 0);
 
         assertThat(sent(upgraded, "l", TypesKnown.class)).containsExactly(new TypesKnown(TERM, 0, UPGRADED));
-        assertThat(sent(upgraded, "l", LevelConfirmed.class)).containsExactly(new LevelConfirmed(TERM, 7, 1));
-        assertThat(sent(held, "l", TypesKnown.class).get(0).types()).doesNotContain("feature-level=1");
-        assertThat(sent(held, "l", LevelConfirmed.class)).containsExactly(new LevelConfirmed(TERM, 7, 0));
+        assertThat(sent(upgraded, "l", LevelConfirmed.class)).containsExactly(new LevelConfirmed(TERM, 7, NEXT));
+        assertThat(sent(held, "l", TypesKnown.class).get(0).types()).doesNotContain("feature-level=" + NEXT);
+        assertThat(sent(held, "l", LevelConfirmed.class)).containsExactly(new LevelConfirmed(TERM, 7, FLOOR));
     }
 
     @Test
     void aCanaryDoesNotHoldUpTheCommandsOfAQuorum() {
-        ReplicatedLog log = leader(THREE, 0);
+        ReplicatedLog log = leader(THREE, FLOOR);
         announce(log, "a", UPGRADED, 0);
         announce(log, "b", Set.of("Join", "Tier#", "Tier#BASIC", "setting:unadopted="), 0);
 
@@ -325,7 +299,7 @@ class FeatureActivationTest {
 
     @Test
     void refusesAnEnumConstantThatAResponsiveMemberLacks() {
-        ReplicatedLog log = leader(THREE, 0);
+        ReplicatedLog log = leader(THREE, FLOOR);
         announce(log, "a", RELEASE, 0);
         assertThat(refusals(log, GOLD, 0)).as("the release lists no constants").isEmpty();
 

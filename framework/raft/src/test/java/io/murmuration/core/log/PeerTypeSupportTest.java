@@ -15,7 +15,7 @@ final class PeerTypeSupportTest {
 
     @SafeVarargs
     private static boolean carriesBeside(Set<String>... members) {
-        var capabilities = new Capabilities(0, OWN, any -> 0, any -> Set.of("Add", "Add#amount"), Map.of());
+        var capabilities = new Capabilities(8, OWN, any -> Set.of("Add", "Add#amount"), Map.of(), false, 0);
         var support = new PeerTypeSupport(new LogSettings(Logs.T, 1 << 20, 0, false, any -> true, TYPES, capabilities));
         support.onAnnouncement(peer("a"), PartHashes.announcementOf(TYPES, members[0]));
         support.onAnnouncement(peer("b"), PartHashes.announcementOf(TYPES, members[1]));

@@ -35,14 +35,9 @@ class PendingDryRunTest {
     }
 
     private static ReplicatedLog leader(boolean dryRuns, Members voters) {
-        Members members = voters.withFeatureLevel(FeatureLevel.MANAGED_STATE);
-        Capabilities capabilities = new Capabilities(
-                FeatureLevel.MANAGED_STATE,
-                Set.of(),
-                command -> FeatureLevel.BASE,
-                command -> Set.of(),
-                Map.of(),
-                dryRuns);
+        Members members = voters.withFeatureLevel(FeatureLevel.FLOOR);
+        Capabilities capabilities =
+                new Capabilities(FeatureLevel.FLOOR, Set.of(), command -> Set.of(), Map.of(), dryRuns, 0);
         ReplicatedLog log = new ReplicatedLog(
                 peer("l"),
                 new LogSettings(

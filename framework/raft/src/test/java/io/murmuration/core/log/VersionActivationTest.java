@@ -32,13 +32,12 @@ class VersionActivationTest {
     private static final long T = Logs.T.toNanos();
     private static final long LATE = FeatureActivation.ANNOUNCE_TIMEOUTS * T;
     private static final long TERM = 2;
-    private static final int LEVEL = FeatureLevel.MANAGED_STATE;
+    private static final int LEVEL = FeatureLevel.FLOOR;
     private static final Members NEW = Logs.members("a", "b", "l");
     private static final Members AT_ONE = NEW.withFeatureLevel(LEVEL).withMachineVersion(1);
 
     private static ReplicatedLog log(String self, Members members, int level, int version, List<Entry> entries) {
-        Capabilities capabilities =
-                new Capabilities(level, Set.of(), command -> 0, command -> Set.of(), Map.of(), false, version);
+        Capabilities capabilities = new Capabilities(level, Set.of(), command -> Set.of(), Map.of(), false, version);
         ReplicatedLog log = new ReplicatedLog(
                 peer(self),
                 new LogSettings(Logs.T, 64 << 20, 0, false, command -> true, Set.of(), capabilities),
@@ -109,7 +108,7 @@ class VersionActivationTest {
 
     /** A replica with version 2 that has restarted with one committed entry. */
     private static ReplicatedLog replaying(String self, Members members) {
-        Capabilities capabilities = new Capabilities(LEVEL, Set.of(), any -> 0, any -> Set.of(), Map.of(), false, 2);
+        Capabilities capabilities = new Capabilities(LEVEL, Set.of(), any -> Set.of(), Map.of(), false, 2);
         ReplicatedLog log = new ReplicatedLog(
                 peer(self),
                 new LogSettings(Logs.T, 64 << 20, 0, false, command -> true, Set.of(), capabilities),

@@ -13,6 +13,7 @@ import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.election.Effect;
 import io.murmuration.core.election.Election;
+import io.murmuration.core.election.OlderPeerCheck;
 import io.murmuration.core.election.Role;
 import io.murmuration.core.election.View;
 import io.murmuration.core.model.Ballot;
@@ -21,6 +22,7 @@ import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.MachineRpc.StillFolding;
+import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.time.LostTime;
 import java.time.Duration;
@@ -48,6 +50,7 @@ public final class ElectionDriver implements Effect.Port {
 
     private final ReplicaId replica;
     private final Election core;
+    private final OlderPeerCheck olderPeers;
     private final ReplicaHost host;
     private final ReplySender replies;
     private final FailureDetector detector;
@@ -73,6 +76,7 @@ public final class ElectionDriver implements Effect.Port {
     public ElectionDriver(
             ReplicaId replica,
             Election core,
+            Recovered journal,
             Duration electionTimeout,
             ReplicaHost host,
             FailureDetector detector,
@@ -81,6 +85,7 @@ public final class ElectionDriver implements Effect.Port {
         this.timeout = electionTimeout.toNanos();
         this.replica = replica;
         this.core = core;
+        this.olderPeers = new OlderPeerCheck(journal, electionTimeout);
         this.host = host;
         this.replies = new ReplySender(replica, host);
         this.detector = detector;
@@ -217,6 +222,7 @@ public final class ElectionDriver implements Effect.Port {
             host.toGroup(new GroupMessage.OtherGroup(wire.from().node()));
             return List.of();
         }
+        olderPeers.received(wire.from(), rpc, core.members(), now);
         host.accepted(wire);
         if (heardAt.size() >= SENDERS_MAX) {
             heardAt.clear();
@@ -245,9 +251,7 @@ public final class ElectionDriver implements Effect.Port {
     public void send(String node, ElectionRpc message) {
         boolean beat = message instanceof ElectionRpc.Heartbeat || message instanceof ElectionRpc.HeartbeatReply;
         // Votes carry the clock too, so that a new leader knows the clocks of a majority before its first entry.
-        ElectionRpc sent = core.members().featureLevel() >= FeatureLevel.BOUNDED_REPLIES
-                ? message.withClock(Math.max(1, host.millis()))
-                : message;
+        ElectionRpc sent = message.withClock(Math.max(1, host.millis()));
         host.send(batching && beat ? Endpoint.ELECTION_BATCHED : Endpoint.ELECTION, node, replica.wire(sent));
     }
 

@@ -167,7 +167,7 @@ public final class GroupDriver implements Bootstrap.Port {
             reporter.announce(members);
             toMonitor(monitor -> monitor.membersAre(members));
         } else if (message instanceof GroupMessage.LevelIs m) {
-            toMonitor(monitor -> monitor.levelIs(m.level(), m.predecessors()));
+            toMonitor(monitor -> monitor.continues(m.predecessors()));
             announceAncestry(m.predecessors(), "");
         } else if (message instanceof GroupMessage.Supersede m) {
             supersede(m);

@@ -2,6 +2,7 @@ package io.murmuration.actor.driver;
 
 import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.election.OlderPeerCheck.OlderPeer;
 import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.table.TableFailed;
@@ -24,10 +25,13 @@ final class RestartPolicy {
     /**
      * Describes a replica's failure.
      *
-     * @return a sentence, which does not name the actor if the application's fold or the table failed
+     * @return a sentence, which does not name the actor if the cause is outside it
      */
     static String words(String actor, Throwable cause) {
-        return cause instanceof FoldFailed || cause instanceof TableFailed || cause instanceof Diverged
+        return cause instanceof FoldFailed
+                        || cause instanceof TableFailed
+                        || cause instanceof Diverged
+                        || cause instanceof OlderPeer
                 ? String.valueOf(cause.getMessage())
                 : actor + " failed: " + cause;
     }

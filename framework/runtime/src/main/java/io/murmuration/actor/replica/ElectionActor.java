@@ -94,7 +94,8 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
                 clock,
                 delay -> timers.startSingleTimer(new ElectionMessage.Wake(), delay));
         LostTime lost = monitor == null ? new LostTime() : monitor.lostTime();
-        ElectionDriver driver = new ElectionDriver(context.replica(), core, group.electionTimeout(), host, this, lost);
+        ElectionDriver driver = new ElectionDriver(
+                context.replica(), core, context.recovered(), group.electionTimeout(), host, this, lost);
         driver.watch(refs.logProgress(), refs.folds());
         driver.start();
         OccupiedLeaders leaders = monitor == null ? new OccupiedLeaders() : OccupiedLeaders.of(actor.getSystem());

@@ -53,7 +53,6 @@ public final class LogActor {
                         new Capabilities(
                                 context.settings().featureLevelMax(),
                                 codec.typeParts(),
-                                codec::featureLevel,
                                 codec::partsOf,
                                 sharedSettings(context.settings()),
                                 options.needsDryRun(),

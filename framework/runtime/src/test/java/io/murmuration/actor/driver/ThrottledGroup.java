@@ -15,6 +15,7 @@ import io.murmuration.core.election.Role;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.core.model.time.LostTime;
 import java.util.ArrayDeque;
@@ -74,7 +75,13 @@ final class ThrottledGroup {
             this.self = self;
             core = new Election(self, ElectionSettings.of(Rig.T), Ballot.NONE, random.split());
             driver = new ElectionDriver(
-                    new ReplicaId("g", Rig.GATEWAY_ID, self), core, Rig.T, this, this, new LostTime());
+                    new ReplicaId("g", Rig.GATEWAY_ID, self),
+                    core,
+                    Recovered.NOTHING,
+                    Rig.T,
+                    this,
+                    this,
+                    new LostTime());
         }
 
         private void step() {

@@ -85,7 +85,7 @@ final class LackedPartsTest {
     }
 
     private static LogSettings settingsOf(Codec codec) {
-        var capabilities = new Capabilities(0, codec.typeParts(), any -> 0, codec::partsOf, Map.of());
+        var capabilities = new Capabilities(8, codec.typeParts(), codec::partsOf, Map.of(), false, 0);
         return new LogSettings(Duration.ofSeconds(1), 1 << 20, 0, false, any -> true, codec.types(), capabilities);
     }
 

@@ -117,7 +117,7 @@ public interface Environment {
 
     /** The highest feature level that a node's current process allows. */
     default int featureLevel(SimNode node) {
-        return FeatureLevel.BASE;
+        return FeatureLevel.FLOOR;
     }
 
     /** The release of the state machine that a node's current process runs. */

@@ -116,6 +116,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         this.electionDriver = new ElectionDriver(
                 replica,
                 election,
+                journal,
                 group.electionTimeout(),
                 new SimActor(node, ActorKind.ELECTION),
                 this,
@@ -258,7 +259,6 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 new Capabilities(
                         environment.featureLevel(node),
                         machine.blueprint().codec().typeParts(),
-                        codec::featureLevel,
                         codec::partsOf,
                         Map.of(),
                         environment.machine(node).options().needsDryRun(),

@@ -312,7 +312,7 @@ public final class LeaderTasks {
         if (ticks == null
                 && term != 0
                 && state.applied().term() == term
-                && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE) {
+                && state.members().featureLevel() >= FeatureLevel.FLOOR) {
             ticks = new TickSchedule(state);
             clock = new ClockSchedule(state);
             resumes = new ResumeSchedule(state, shares);
