@@ -1,5 +1,6 @@
 package io.murmuration.testkit.replay;
 
+import io.murmuration.AttemptLimit;
 import io.murmuration.DeliverySettings;
 import io.murmuration.EffectHandler;
 import io.murmuration.Group;
@@ -38,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
@@ -60,6 +62,8 @@ final class Application {
         /** No effects and no options, so that only the heap sets limits. */
         DEFAULTS,
         REFUSES_KEYS,
+        /** Mail is given up after one attempt, and the handler of {@link Touch} returns its effect. */
+        HANDLERS,
         OBSERVED,
         /** A wrapper with a list that its fold modifies. */
         WRAPPED,
@@ -170,9 +174,19 @@ final class Application {
         if (has(Trait.DEFAULTS)) {
             return Group.of("recorded", machine);
         }
-        Group<?> group = isSharded()
-                ? new ShardGroups(service.handling(Mail.class, mail), shards).group(0)
-                : Group.of("recorded", machine).handling(Mail.class, mail);
+        Group<?> group;
+        if (has(Trait.HANDLERS)) {
+            group = Group.of("recorded", machine)
+                    .handling(
+                            Mail.class,
+                            mail,
+                            new AttemptLimit<>(1, (lost, error) -> new Do(lost.key(), lost.program())))
+                    .handling(Touch.class, (touch, delivery) -> CompletableFuture.completedFuture(touch));
+        } else if (isSharded()) {
+            group = new ShardGroups(service.handling(Mail.class, mail), shards).group(0);
+        } else {
+            group = Group.of("recorded", machine).handling(Mail.class, mail);
+        }
         return group.delivering(NO_RETRIES);
     }
 
@@ -193,6 +207,7 @@ final class Application {
                 .retainingKeys(KEY_TIME, 4_096)
                 .version(MIGRATIONS.size(), this::migration);
         builder = isSharded() ? builder.emitting(Do.class) : builder;
+        builder = has(Trait.HANDLERS) ? builder.emitting(Touch.class) : builder;
         builder = has(Trait.FEED) ? builder.publishing(Event.class, EVENT_TIME, 4_096) : builder;
         builder = has(Trait.REFUSES_KEYS) ? builder.refusingKeysWhenFull() : builder;
         return (has(Trait.STRICT) ? builder : builder.rejectingOnException()).covering(Change.class);
@@ -211,6 +226,7 @@ final class Application {
                 .limitingEffects(20, 1 << 20)
                 .retainingKeys(KEY_TIME, 4_096)
                 .version(MIGRATIONS.size(), this::migration);
+        builder = has(Trait.HANDLERS) ? builder.emitting(Touch.class) : builder;
         builder = has(Trait.FEED) ? builder.publishing(Event.class, EVENT_TIME, 4_096) : builder;
         builder = has(Trait.REFUSES_KEYS) ? builder.refusingKeysWhenFull() : builder;
         return has(Trait.STRICT) ? builder : builder.rejectingOnException();

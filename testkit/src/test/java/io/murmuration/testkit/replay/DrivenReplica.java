@@ -18,6 +18,7 @@ import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.codec.InitialStates;
+import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
@@ -91,6 +92,9 @@ final class DrivenReplica implements ReplicaHost {
 
     /** The snapshot is null for an empty log, and the runner is null unless the replica delivers effects. */
     DrivenReplica start(Blocks from, NotedResults noted, EffectRunner effects) {
+        if (driver != null) {
+            driver.stop();
+        }
         core = machine(application.machine, from);
         stateShape = ResultTracker.attach(core, application.digests, noted, List.of())
                 .sharedShape();
@@ -163,6 +167,18 @@ final class DrivenReplica implements ReplicaHost {
         return snapshot;
     }
 
+    /** Changes the state outside the log, and returns its snapshot. */
+    Blocks amend(Consumer<AppliedState<?>> change) {
+        change.accept(core.appliedState());
+        core.snapshotLost();
+        return snapshot();
+    }
+
+    /** Pretends that a check has found an index to differ from its rows. */
+    void distrust(String index) {
+        core.appliedState().distrust(List.of(index), core.applied().index());
+    }
+
     void install(Blocks other) {
         tell(new MachineMessage.Restore(store.read(other)));
     }
@@ -202,7 +218,10 @@ final class DrivenReplica implements ReplicaHost {
             }
         } else if (wire.body() instanceof MachineRpc.SchemaReport report && report.asks()) {
             // The peer runs the same release.
-            mailbox.add(new Wire(GROUP, PEER, core.appliedState().schema().report(report.applied(), false, "")));
+            mailbox.add(new Wire(
+                    GROUP, PEER, core.appliedState().schema().report(report.applied(), false, report.digest())));
+        } else if (wire.body() instanceof MachineRpc.Retains own && own.asks()) {
+            mailbox.add(new Wire(GROUP, PEER, new MachineRpc.Retains(own.keys(), own.events(), false)));
         } else if (wire.body() instanceof MachineRpc.HashReport report) {
             verified = report.detail();
         } else if (wire.body() instanceof ClientRpc.Opened opened) {

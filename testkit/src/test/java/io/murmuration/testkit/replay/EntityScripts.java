@@ -1,6 +1,7 @@
 package io.murmuration.testkit.replay;
 
 import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.request.SystemCommand.Kind;
@@ -8,6 +9,7 @@ import io.murmuration.sharding.shard.DeliveryPause;
 import io.murmuration.testkit.replay.Programs.Do;
 import io.murmuration.testkit.replay.Programs.Other;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /** Scripts for the features of entities and shards. */
@@ -43,6 +45,9 @@ final class EntityScripts {
         if (!leader.logsResults()) {
             leader.abandonDryRun("add 1000");
             leader.overwrite("add 1");
+        }
+        if (leader.level() >= FeatureLevel.BOUNDED_REPLIES) {
+            return;
         }
         leader.title("work for an entity that a member cannot read waits for a retry");
         leader.run("b", "timer t 1, emit stuck > add 1");
@@ -120,6 +125,62 @@ final class EntityScripts {
         leader.activate(leader.level(), 2);
         leader.activate(leader.level(), 5);
         leader.run("a", "add 1");
+    }
+
+    /** Below level 7, a timer builds an index. */
+    static void floorDuringBuild(LeaderScript leader) {
+        leader.run("a", "fill text 260");
+        leader.title("a build that has no memory");
+        leader.fillHeap(100);
+        leader.activate(leader.level(), 1);
+        leader.title("level 8");
+        leader.activate(FeatureLevel.BOUNDED_REPLIES, 1);
+        leader.fillHeap(0);
+        leader.run("a", "remove r99");
+        leader.pass(20_000);
+        leader.run("a", "texts, top");
+    }
+
+    /** The members announce their releases, and the group then rebuilds the index by itself. */
+    static void automaticRebuild(LeaderScript leader) {
+        leader.run("a", "fill text 3");
+        for (String title : List.of("an index that does not match is rebuilt", "but once for each release")) {
+            leader.title(title);
+            leader.replica.distrust("items.rank");
+            leader.run("a", "add 1");
+            leader.pass(3_000);
+            leader.run("a", "top");
+        }
+        leader.intervene(Kind.REBUILD_INDEX, "items.rank");
+        leader.run("a", "top");
+    }
+
+    /** Needs partitions. */
+    static void keysOfPartitions(LeaderScript leader) {
+        leader.title("idempotency keys count against their partitions");
+        leader.runOnce(new Do("q/a", "add 1"), "small");
+        leader.runOnce(new Do("q/a", "add 2"), "one", "two", "three");
+        leader.runOnce(new Do("q/a", "add 2"), "three", "two");
+        leader.runOnce(new Do("q/a", "throw"), "fails");
+        leader.runOnce(new Do("", "add 1"), "invalid");
+        leader.title("the largest partition pays for a lack of room");
+        IntStream.range(0, 12).forEach(at -> leader.runOnce(new Do("p/a", "add 1, reply *300"), "x".repeat(250) + at));
+        leader.runOnce(new Do("r/a", "add 1"), "other");
+        leader.runOnce(new Do("q/a", "add 1"), "small");
+        leader.runOnce(new Do("p/a", "add 1, reply *300"), "x".repeat(250) + 0);
+        leader.pass(10_000);
+        leader.elect();
+        leader.pass(10_000);
+        leader.elect();
+        leader.pass(1);
+        leader.runOnce(new Do("q/a", "add 1"), "small");
+    }
+
+    /** Needs calls. */
+    static void handledRejections(LeaderScript leader) {
+        leader.title("work is kept if a rejection after a call would discard what its fold returns");
+        leader.run("p/a", "timer t 0, emit q > add 1, call p/b > reject", "timer u 0 > add 1, try p/b > reject");
+        leader.intervene(Kind.RETRY_TIMERS, "");
     }
 
     static void twoShards(LeaderScript leader) {

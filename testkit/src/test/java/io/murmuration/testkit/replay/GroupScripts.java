@@ -1,5 +1,6 @@
 package io.murmuration.testkit.replay;
 
+import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
@@ -114,6 +115,44 @@ final class GroupScripts {
         idle(leader, 2);
         leader.replica.millis++;
         leader.runOnce("add 1", "last");
+    }
+
+    static void bulkKeys(LeaderScript leader) {
+        leader.title("the keys of bulk commands retain no replies");
+        Stream.of("add 1", "add 1", "reject-typed", "reject-typed")
+                .forEach(program -> leader.runOnce(program, IdempotencyKeys.BULK_PREFIX + program));
+    }
+
+    /** Activates level 8 in one step, while all that the earlier level can store is pending. */
+    static void floor(LeaderScript leader) {
+        int level = leader.level();
+        leader.run("a", "add 1, reply *900");
+        leader.ask(new Echo("a", new TreeSet<>(Set.of("one"))));
+        if (leader.application.has(Application.Trait.TABLES)) {
+            leader.run("b", "put r, request a > add 1", "emit stuck, request-stuck a > add 1");
+        }
+        if (level >= FeatureLevel.MANAGED_STATE) {
+            leader.activate(level, 2);
+            leader.runOnce("add 1", "key");
+            leader.run(
+                    "a", "timer late 9000, timer-at clock 8000, emit stuck-a 2 > meta", "timer full 0 > emit stuck-a");
+            leader.run("b", "publish event", "timer broken 0 > add 1, fail");
+        }
+        if (leader.application.hasEntities() || leader.application.isSharded()) {
+            leader.run("a", "send b > emit stuck-a");
+        }
+        leader.finishInterval();
+        leader.run("b", "add 1");
+        leader.title("level 8");
+        leader.activate(FeatureLevel.BOUNDED_REPLIES, level >= FeatureLevel.MANAGED_STATE ? 2 : 0);
+        leader.runOnce("add 1", "key");
+        leader.run("b", "add 1, publish event, timer-at clock 50 > meta");
+        leader.open(2);
+        leader.activate(FeatureLevel.BOUNDED_REPLIES, 3);
+        leader.release();
+        leader.pass(10_000);
+        leader.intervene(Kind.RETRY_TIMERS, "");
+        leader.release();
     }
 
     static void timersAndEffects(LeaderScript leader) {

@@ -10,6 +10,7 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.memory.MemoryPool;
 import io.murmuration.actor.memory.MemoryUse;
+import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.DiskLevel;
@@ -51,7 +52,8 @@ import org.slf4j.helpers.MessageFormatter;
 
 /**
  * Plays the log, the clock and the callers of a leader. The leader itself decides which ticks, completions and refusals
- * are logged. Effects whose key begins with {@code stuck} are not delivered until {@link #release}.
+ * are logged. Effects whose key begins with {@code stuck} are not delivered until {@link #release}, and those whose key
+ * begins with {@code failing} never.
  */
 final class LeaderScript {
     private static final int ENTRIES_MAX = 2_000;
@@ -86,13 +88,17 @@ final class LeaderScript {
     LeaderScript(Application application, int level, boolean recordsState) {
         this.application = application;
         this.recordsState = recordsState;
-        Group<?> group = application.group(this::deliver, this::sendToShard);
         replica = new DrivenReplica(application, SnapshotStore.Storage.HEAP, transcript)
-                .start(null, NotedResults.NONE, new EffectRunner(group, application.codec, 4_096, Runnable::run));
+                .start(null, NotedResults.NONE, effects());
         replica.gateway = this::received;
         elect();
         activate(level, 0);
         open(1);
+    }
+
+    private EffectRunner effects() {
+        Group<?> group = application.group(this::deliver, this::sendToShard);
+        return new EffectRunner(group, application.codec, 4_096, Runnable::run);
     }
 
     int level() {
@@ -190,6 +196,15 @@ final class LeaderScript {
 
     String effectId(int position) {
         return replica.pending().effects().get(position).id().toString();
+    }
+
+    String effectId(String key) {
+        return replica.pending().effects().stream()
+                .filter(effect -> effect.key().equals(key))
+                .findFirst()
+                .orElseThrow()
+                .id()
+                .toString();
     }
 
     String firstTimer() {
@@ -319,16 +334,33 @@ final class LeaderScript {
         }
     }
 
-    /** Ends the log at a snapshot. */
-    void finish() {
+    /** Logs no-ops until the next snapshot, which so records the present state. */
+    void finishInterval() {
         while (!StoredLog.hasSnapshot(log.entries.size())) {
             submit(new Payload.NoOp());
         }
+    }
+
+    /** Continues from a snapshot that was changed outside the log. A log can have one of those. */
+    void restore(Consumer<AppliedState<?>> change) {
+        finishInterval();
+        log.restoredAt = log.entries.size();
+        log.snapshots.set(log.snapshots.size() - 1, replica.amend(change));
+        replica.start(log.snapshots.getLast(), NotedResults.NONE, effects());
+        elect();
+    }
+
+    /** Ends the log at a snapshot. */
+    void finish() {
+        finishInterval();
         log.digests.addAll(replica.digests);
     }
 
     private CompletionStage<?> deliver(Mail mail, Delivery delivery) {
         handlerCalls++;
+        if (delivery.key().startsWith("failing")) {
+            return CompletableFuture.failedFuture(new IllegalStateException("on purpose"));
+        }
         Do result = mail.program().isEmpty() ? null : new Do(mail.key(), mail.program());
         return delivery.key().startsWith("stuck")
                 ? released.thenApply(any -> result)
@@ -340,8 +372,9 @@ final class LeaderScript {
     <R> CompletionStage<R> sendToShard(int shard, Command<R> command, Duration timeout) {
         Command<?> any = command;
         if (any instanceof FromEntry<?> from) {
-            Source source =
-                    level() < FeatureLevel.LOGGED_RESULTS ? null : new Source.Dependency(from.group(), from.index());
+            Source source = level() < FeatureLevel.LOGGED_RESULTS
+                    ? null
+                    : new Source.Dependency(from.group(), from.index(), Source.Origin.of(from.origin()));
             replica.appended.add(proposed(SourcedCommand.wrap(source, encoded(from.command()))));
             return sent.computeIfAbsent(sequence, first -> new CompletableFuture<>())
                     .thenApply(reply -> (R) new FromEntry.Logged<>(DrivenReplica.GROUP, lastIndex, reply));

@@ -41,7 +41,11 @@ final class Lines {
         } else if (payload instanceof Payload.Held held) {
             return of(held.original()) + of(held.hold());
         } else if (payload instanceof Payload.EffectCompleted completed) {
-            return "completes " + completed.key() + of(" ", completed.result()) + of(completed.receiver());
+            return "completes " + completed.key() + of(" ", completed.result()) + of(completed.receiver())
+                    + (completed.note() == Payload.EffectCompleted.Note.NONE ? "" : " " + completed.note());
+        } else if (payload instanceof Payload.HoldReport report) {
+            return "reports the hold of " + report.request() + " with "
+                    + report.running().size() + " running";
         } else if (payload instanceof Payload.MembersSet set) {
             return "level " + set.members().featureLevel() + " version "
                     + set.members().machineVersion();
@@ -57,12 +61,16 @@ final class Lines {
     }
 
     private static String of(Source source) {
-        return source instanceof Source.Dependency entry ? " AFTER " + entry.index() : "";
+        return source instanceof Source.Dependency entry
+                ? " AFTER " + entry.index() + (entry.origin() == Source.Origin.UNKNOWN ? "" : " FROM " + entry.origin())
+                : "";
     }
 
     static String of(ManagedState.Hold hold) {
         if (hold instanceof ManagedState.SetAside aside) {
             return " SET ASIDE " + aside.why();
+        } else if (hold instanceof ManagedState.OnClock) {
+            return " ON CLOCK";
         }
         return hold instanceof ManagedState.Parked parked ? " PARKED " + parked.queue() : "";
     }
@@ -88,7 +96,8 @@ final class Lines {
         KeyedCommand keyed = KeyedCommand.of(value);
         SystemCommand intervention = SystemCommand.of(value);
         if (keyed != null) {
-            return "key " + keyed.spellings() + " " + of(keyed.command());
+            return "key " + keyed.spellings()
+                    + (keyed.account() == null ? " " : " OF " + keyed.account().entity() + " ") + of(keyed.command());
         } else if (intervention != null) {
             return intervention.kind() + " " + intervention.target();
         } else if (value.serializer() != CborSerializer.IDENTIFIER) {

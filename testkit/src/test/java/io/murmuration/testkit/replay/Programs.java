@@ -148,12 +148,14 @@ final class Programs {
             case "overflow" -> throw new StackOverflowError();
             case "allocate" -> throw new OutOfMemoryError("Java heap space");
             case "timer" -> result.schedule(name, Duration.ofMillis(number), next);
+            case "timer-at" -> result.scheduleAt(name, meta.clock().plusMillis(number), next);
             case "cancel" -> result.cancel(name);
             case "emit" -> result.withActions(Collections.nCopies(number, new Action.Emit(name, mail)));
             case "stall" ->
                 result.withActions(Collections.nCopies(
                         Integer.parseInt(name), new Action.Emit("stuck", new Mail(next.key(), ""))));
             case "emit-for" -> result.emit("mail", new Mail(name, next.program()));
+            case "emit-touch" -> result.emit(name, new Touch(next.key()));
             case "send" -> result.emit("sent", new Do(name, text(next.program())));
             case "request" -> result.request("asked", new Do(name, text(next.program())));
             case "request-stuck" -> result.request("stuck", new Do(name, next.program()));

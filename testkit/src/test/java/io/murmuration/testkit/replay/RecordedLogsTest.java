@@ -3,6 +3,7 @@ package io.murmuration.testkit.replay;
 import static io.murmuration.testkit.replay.Application.Trait.CALLS;
 import static io.murmuration.testkit.replay.Application.Trait.ENTITIES;
 import static io.murmuration.testkit.replay.Application.Trait.FEED;
+import static io.murmuration.testkit.replay.Application.Trait.HANDLERS;
 import static io.murmuration.testkit.replay.Application.Trait.MUTABLE;
 import static io.murmuration.testkit.replay.Application.Trait.OBSERVED;
 import static io.murmuration.testkit.replay.Application.Trait.REFUSES_KEYS;
@@ -46,10 +47,10 @@ final class RecordedLogsTest {
     private record Scenario(int level, Set<Trait> traits, List<Consumer<LeaderScript>> scripts) {}
 
     static {
-        for (int level = 0; level <= 7; level++) {
+        for (int level = 0; level <= 8; level++) {
             add("plain", level, Set.of(), List.of(GroupScripts::all));
         }
-        for (int level = 5; level <= 7; level++) {
+        for (int level = 5; level <= 8; level++) {
             add(
                     "entities",
                     level,
@@ -84,24 +85,63 @@ final class RecordedLogsTest {
         add("shard-plain-from", 3, Set.of(SHARD, FEED), List.of(GroupScripts::activations));
         add("tables-from", 5, Set.of(TABLES, FEED), List.of(GroupScripts::activations));
         add("shard-tables-from", 5, Set.of(TABLES, FEED, SHARD), List.of(GroupScripts::activations));
-        addLevel7();
-    }
-
-    private static void addLevel7() {
-        add("results", 7, Set.of(TABLES, FEED, STRICT), List.of(EntityScripts::results));
-        add("shard-results", 7, Set.of(TABLES, FEED, SHARD, STRICT), List.of(EntityScripts::results));
-        add("tables", 7, Set.of(TABLES, FEED), List.of(GroupScripts::feed, EntityScripts::tables));
-        add("tables-maintenance", 7, Set.of(TABLES, FEED), List.of(KeptWorkScripts::maintenance));
-        add("two-shards", 7, Set.of(ENTITIES, TWO_SHARDS), List.of(EntityScripts::twoShards));
-        add("plain-kept", 7, Set.of(FEED), List.of(KeptWorkScripts::setAside, KeptWorkScripts::callers));
-        List<Consumer<LeaderScript>> kept =
-                List.of(KeptWorkScripts::setAside, KeptWorkScripts::callers, KeptWorkScripts::rows);
-        add("tables-kept", 7, Set.of(TABLES, FEED), kept);
-        add("shard-tables-kept", 7, Set.of(TABLES, FEED, SHARD), kept);
-        add("calls", 7, Set.of(TABLES, FEED, CALLS), List.of(KeptWorkScripts::calls));
-        add("shard-calls", 7, Set.of(TABLES, FEED, CALLS, SHARD), List.of(KeptWorkScripts::calls));
+        addKeptWork(7);
         add("plain-from", 6, Set.of(FEED), List.of(KeptWorkScripts::activation));
         add("shard-tables-from", 6, Set.of(TABLES, FEED, SHARD), List.of(KeptWorkScripts::activation));
+        addKeptWork(8);
+        addLevel8();
+    }
+
+    private static void addLevel8() {
+        add("plain-feed", 8, Set.of(FEED), List.of(GroupScripts::feed));
+        add("plain-mutable", 8, Set.of(MUTABLE), List.of(GroupScripts::timersAndEffects, GroupScripts::backlog));
+        add("entities-mutable", 8, Set.of(ENTITIES, MUTABLE), List.of(GroupScripts::timersAndEffects));
+        add("entities-observed", 8, Set.of(ENTITIES, OBSERVED, REFUSES_KEYS), List.of(GroupScripts::keys));
+        add("shard-plain", 8, Set.of(SHARD, FEED), List.of(EntityScripts::sentCommands));
+        add(
+                "shard-tables",
+                8,
+                Set.of(TABLES, FEED, SHARD),
+                List.of(GroupScripts::timersAndEffects, GroupScripts::feed, EntityScripts::tables));
+        List<Consumer<LeaderScript>> clock = List.of(ClockScripts::holds, ClockScripts::timers, GroupScripts::bulkKeys);
+        add("plain-clock", 8, Set.of(FEED), clock);
+        add("entities-clock", 8, Set.of(ENTITIES, FEED), clock);
+        add("shard-tables-clock", 8, Set.of(TABLES, FEED, SHARD), clock);
+        add("plain-handlers", 8, Set.of(HANDLERS), List.of(OutcomeScripts::notes));
+        add("entities-handlers", 8, Set.of(ENTITIES, HANDLERS), List.of(OutcomeScripts::notes));
+        add("entities-undo", 8, Set.of(ENTITIES), List.of(OutcomeScripts::undo, OutcomeScripts::expiry));
+        add("shard-tables-undo", 8, Set.of(TABLES, FEED, SHARD), List.of(OutcomeScripts::undo));
+        add("tables-rebuild", 8, Set.of(TABLES, FEED), List.of(EntityScripts::automaticRebuild));
+        add("shard-tables-rebuild", 8, Set.of(TABLES, FEED, SHARD), List.of(EntityScripts::automaticRebuild));
+        List<Consumer<LeaderScript>> partitions =
+                List.of(EntityScripts::keysOfPartitions, EntityScripts::handledRejections);
+        add("partitions", 8, Set.of(TABLES, CALLS), partitions);
+        add("shard-partitions", 8, Set.of(TABLES, CALLS, SHARD, REFUSES_KEYS), partitions);
+        for (int level : List.of(0, 3, 5, 6, 7)) {
+            add("plain-floor", level, Set.of(FEED), List.of(GroupScripts::floor));
+        }
+        add("tables-building-floor", 6, Set.of(TABLES, FEED), List.of(EntityScripts::floorDuringBuild));
+        add("shard-plain-floor", 3, Set.of(SHARD, FEED), List.of(GroupScripts::floor));
+        for (int level = 5; level <= 7; level++) {
+            add("entities-floor", level, Set.of(ENTITIES, FEED), List.of(GroupScripts::floor));
+            add("tables-floor", level, Set.of(TABLES, FEED), List.of(GroupScripts::floor));
+            add("shard-tables-floor", level, Set.of(TABLES, FEED, SHARD), List.of(GroupScripts::floor));
+        }
+    }
+
+    private static void addKeptWork(int level) {
+        add("results", level, Set.of(TABLES, FEED, STRICT), List.of(EntityScripts::results));
+        add("shard-results", level, Set.of(TABLES, FEED, SHARD, STRICT), List.of(EntityScripts::results));
+        add("tables", level, Set.of(TABLES, FEED), List.of(GroupScripts::feed, EntityScripts::tables));
+        add("tables-maintenance", level, Set.of(TABLES, FEED), List.of(KeptWorkScripts::maintenance));
+        add("two-shards", level, Set.of(ENTITIES, TWO_SHARDS), List.of(EntityScripts::twoShards));
+        add("plain-kept", level, Set.of(FEED), List.of(KeptWorkScripts::setAside, KeptWorkScripts::callers));
+        List<Consumer<LeaderScript>> kept =
+                List.of(KeptWorkScripts::setAside, KeptWorkScripts::callers, KeptWorkScripts::rows);
+        add("tables-kept", level, Set.of(TABLES, FEED), kept);
+        add("shard-tables-kept", level, Set.of(TABLES, FEED, SHARD), kept);
+        add("calls", level, Set.of(TABLES, FEED, CALLS), List.of(KeptWorkScripts::calls));
+        add("shard-calls", level, Set.of(TABLES, FEED, CALLS, SHARD), List.of(KeptWorkScripts::calls));
     }
 
     private static void add(String name, int level, Set<Trait> traits, List<Consumer<LeaderScript>> scripts) {
@@ -161,11 +201,15 @@ final class RecordedLogsTest {
     @MethodSource("logs")
     void aFollowerHasTheRecordedStateAfterEachEntry(Path file) throws IOException {
         DrivenReplica follower = start(file, Storage.HEAP, null);
-        for (Entry entry : StoredLog.read(file).entries) {
+        StoredLog log = StoredLog.read(file);
+        for (Entry entry : log.entries) {
             follower.commit(entry, false);
             follower.printChanges();
             if (StoredLog.hasSnapshot(entry.index())) {
                 follower.printSnapshot();
+            }
+            if (entry.index() == log.restoredAt) {
+                follower.start(log.snapshotAt(log.restoredAt), NotedResults.NONE, null);
             }
         }
         Recordings.requireSame(
@@ -215,7 +259,7 @@ final class RecordedLogsTest {
             while (leader.dryRun == null) {
                 commitNext.run();
             }
-            assertThat(leader.dryRun.replaced()).isEmpty();
+            assertThat(leader.dryRun.replaced().values()).isSubsetOf(List.of(entry.payload()));
             uncommitted.add(entry);
             while (uncommitted.size() > (log.dryRuns.get(index + 1) ? 5 : 0)) {
                 commitNext.run();
@@ -233,9 +277,10 @@ final class RecordedLogsTest {
     @MethodSource("logsAndStorage")
     void aRestartPassesTheRecordedDigestsInOneBatch(Path file, Storage storage) throws IOException {
         StoredLog log = StoredLog.read(file);
+        int from = Math.max(1, log.restoredAt);
         DrivenReplica replica = new DrivenReplica(applicationOf(file), storage, transcript)
-                .start(log.snapshots.get(0), log.noted(), null);
-        replica.tell(new MachineMessage.Committed(log.afterFirstSnapshot(), false));
+                .start(log.snapshotAt(from), log.noted(), null);
+        replica.tell(new MachineMessage.Committed(log.entries.subList(from, log.entries.size()), false));
         assertThat(replica.snapshot()).isEqualTo(log.snapshots.get(log.snapshots.size() - 1));
         assertThat(replica.logged).as("notices, such as one of skipped digests").isEmpty();
     }

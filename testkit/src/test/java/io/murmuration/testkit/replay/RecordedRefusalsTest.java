@@ -27,7 +27,6 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -149,7 +148,13 @@ final class RecordedRefusalsTest {
                 Arguments.of("plain-strict", 7, Set.of(FEED, STRICT, REFUSES_KEYS)),
                 Arguments.of("tables", 7, Set.of(TABLES, FEED)),
                 Arguments.of("tables-strict", 7, Set.of(TABLES, FEED, STRICT, REFUSES_KEYS)),
-                Arguments.of("shard-tables", 7, Set.of(TABLES, FEED, SHARD)));
+                Arguments.of("shard-tables", 7, Set.of(TABLES, FEED, SHARD)),
+                Arguments.of("plain", 8, Set.of(FEED)),
+                Arguments.of("plain-strict", 8, Set.of(FEED, STRICT, REFUSES_KEYS)),
+                Arguments.of("shard-plain", 8, Set.of(SHARD, FEED)),
+                Arguments.of("tables", 8, Set.of(TABLES, FEED)),
+                Arguments.of("tables-strict", 8, Set.of(TABLES, FEED, STRICT, REFUSES_KEYS)),
+                Arguments.of("shard-tables", 8, Set.of(TABLES, FEED, SHARD)));
     }
 
     @ParameterizedTest(name = "{0} at level {1}")
@@ -158,7 +163,12 @@ final class RecordedRefusalsTest {
         Application application = Application.of(traits);
         BiConsumer<String, Consumer<LeaderScript>> cell =
                 (title, script) -> run(title, new LeaderScript(application, level, false), script);
-        for (Cause cause : CAUSES) {
+        List<Cause> causes = new ArrayList<>(CAUSES);
+        if (level >= FeatureLevel.BOUNDED_REPLIES) {
+            causes.removeIf(cause -> cause.name().equals("an entity that a member cannot read"));
+            causes.add(new Cause("a reply that is too large to send", ANY, "", "add 1, reply *140000"));
+        }
+        for (Cause cause : causes) {
             for (Origin origin : ORIGINS) {
                 boolean exists =
                         level >= FeatureLevel.CHECKED_REPLAY || !origin.prefix().startsWith("request");
@@ -199,23 +209,26 @@ final class RecordedRefusalsTest {
         Recordings.requireNewest("refusals-" + name + "-" + level, transcript, null);
     }
 
-    @Test
-    void aLeaderRefusesCallsAsRecorded() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {7, 8})
+    void aLeaderRefusesCallsAsRecorded(int level) throws IOException {
         Application application = Application.of(Set.of(TABLES, FEED, Trait.CALLS));
         for (Cause cause : CAUSES_OF_CALLS) {
             for (Origin origin : ORIGINS) {
                 run(
                         cause.name() + ", from " + origin.name(),
-                        new LeaderScript(application, 7, false),
+                        new LeaderScript(application, level, false),
                         leader -> provoke(leader, cause, origin));
             }
         }
-        run("a call at level 6", new LeaderScript(application, 6, false), leader -> leader.run("b", "call b/c"));
-        Recordings.requireNewest("refusals-calls-7", transcript, null);
+        if (level == 7) {
+            run("a call at level 6", new LeaderScript(application, 6, false), leader -> leader.run("b", "call b/c"));
+        }
+        Recordings.requireNewest("refusals-calls-" + level, transcript, null);
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {6, 7})
+    @ValueSource(ints = {6, 7, 8})
     void aLeaderWithoutOptionsRefusesAsRecorded(int level) throws IOException {
         for (Trait state : List.of(MUTABLE, ENTITIES)) {
             Application application = Application.of(Set.of(Trait.DEFAULTS, state));

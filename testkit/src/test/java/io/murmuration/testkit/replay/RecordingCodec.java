@@ -7,9 +7,9 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The production codec with two changes. Its shapes are fixed, because the real ones include Jackson's version. And it
- * fails for values with the text {@code unreadable}, {@code unstorable} or {@code unwritable}, as it would for
- * unsuitable types. The reply {@code enormous} exhausts the heap.
+ * The production codec with two changes. Its shapes and the digests of its release are fixed, because the real ones
+ * depend on the class path. And it fails for values with the text {@code unreadable}, {@code unstorable} or
+ * {@code unwritable}, as it would for unsuitable types. The reply {@code enormous} exhausts the heap.
  */
 final class RecordingCodec {
     private RecordingCodec() {}
@@ -37,6 +37,9 @@ final class RecordingCodec {
         }
         if (method.equals("encodeReply") && arguments[0].equals("enormous")) {
             throw new OutOfMemoryError("Java heap space");
+        }
+        if (method.equals("releaseDigest") || method.equals("decodingDigest")) {
+            return method;
         }
         return method.endsWith("Shape") ? (Object) 2L : result;
     }

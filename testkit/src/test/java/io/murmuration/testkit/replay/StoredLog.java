@@ -23,6 +23,7 @@ final class StoredLog {
 
     private static final RecordSerializer RECORDS = new RecordSerializer();
     private static final String SNAPSHOT = "snapshot";
+    private static final String RESTORED = "restored";
 
     final List<Entry> entries = new ArrayList<>();
     final List<StoreRecord> digests = new ArrayList<>();
@@ -33,12 +34,19 @@ final class StoredLog {
     /** One for each index that {@link #hasSnapshot}, which the last one does. */
     final List<Blocks> snapshots = new ArrayList<>();
 
+    /** The index whose snapshot was changed outside the log, as by a restore, or 0. */
+    int restoredAt;
+
     static boolean hasSnapshot(long index) {
         return index % SNAPSHOT_EVERY == 1;
     }
 
     static byte[] bytesOf(Entry entry) {
         return RECORDS.toBinary(new StoreRecord.EntriesAppended(List.of(entry)));
+    }
+
+    Blocks snapshotAt(int index) {
+        return snapshots.get(index / SNAPSHOT_EVERY);
     }
 
     List<Entry> afterFirstSnapshot() {
@@ -59,7 +67,11 @@ final class StoredLog {
         try (var out = new DataOutputStream(
                 new GZIPOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)))) {
             write(out, dryRuns.toByteArray());
-            out.writeInt(records.size() + snapshots.size());
+            out.writeInt(records.size() + snapshots.size() + (restoredAt == 0 ? 0 : 1));
+            if (restoredAt != 0) {
+                out.writeUTF(RESTORED);
+                out.writeInt(restoredAt);
+            }
             for (StoreRecord each : records) {
                 out.writeUTF(RECORDS.manifest(each));
                 write(out, RECORDS.toBinary(each));
@@ -82,6 +94,10 @@ final class StoredLog {
             log.dryRuns.or(BitSet.valueOf(in.readNBytes(in.readInt())));
             for (int left = in.readInt(); left > 0; left--) {
                 String manifest = in.readUTF();
+                if (manifest.equals(RESTORED)) {
+                    log.restoredAt = in.readInt();
+                    continue;
+                }
                 byte[] bytes = in.readNBytes(in.readInt());
                 Object value = manifest.equals(SNAPSHOT) ? Blocks.of(bytes) : RECORDS.fromBinary(bytes, manifest);
                 if (value instanceof Blocks snapshot) {
