@@ -73,17 +73,12 @@ public enum Fault {
     /** Not a fault: the limit on sessions or cached replies is low, so groups evict them. */
     FEW_SESSIONS,
     /**
-     * Not a fault: nodes restart with builds that allow a higher or lower feature level, until all allow the higher
-     * one. They also mix the releases of {@link SimulatedCluster#upgradingTo}.
+     * Not a fault: nodes restart with any of the releases of {@link SimulatedCluster#upgradingTo}, until all run the
+     * last one. The nodes of a service restart one by one.
      */
     UPGRADE,
     /** Not a fault: snapshots pause the applying of commands, as they do for a state with mutable collections. */
     MUTABLE_STATE,
-    /**
-     * Not a fault: a new group activates the latest feature level. Otherwise it uses only the protocol of level 0,
-     * unless its state machine needs more.
-     */
-    LATEST_LEVEL,
     /** After the main run, and without affecting its history: a node is restored from an older copy of its disk. */
     RESTORE_FROM_COPY,
     /** After the main run: a minority loses its disks and bootstraps a second group while the others are down. */

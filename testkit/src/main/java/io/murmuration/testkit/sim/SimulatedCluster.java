@@ -5,7 +5,6 @@ import io.murmuration.EffectHandler;
 import io.murmuration.Group;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.ProductionCodec;
@@ -56,12 +55,9 @@ import org.slf4j.LoggerFactory;
  * {@code equals} and a {@code hashCode} that compare contents, as records have. Every command, reply and snapshot must
  * survive encoding and decoding with the {@link ProductionCodec}.
  *
- * <p>A state machine with timers, effects, idempotency keys, a version or {@code rejectingOnException} runs at the
- * latest feature level. Timers are not declared, so the first one may make the run start again from its beginning.
- *
- * <p>A machine of {@link io.murmuration.machine.Entities} runs at that level too. Each process keeps its table in the
- * heap or on a simulated disk, as the seed determines, and invariants can read all entities. Every snapshot is checked
- * entity by entity, so a workload with few keys runs faster.
+ * <p>With {@link io.murmuration.machine.Entities}, each process keeps its table in the heap or on a simulated disk, as
+ * the seed determines, and invariants can read all entities. Every snapshot is checked entity by entity, so a workload
+ * with few keys runs faster.
  *
  * @param <S> the type of the state; it needs an {@code equals} that compares contents
  */
@@ -453,26 +449,7 @@ public final class SimulatedCluster<S> {
     }
 
     Report runQuietly(Workload workload) {
-        if (service != null) {
-            return run(service, workload);
-        }
-        // A workload that remembers replies must not see the run start again, or calls to other groups.
-        boolean managed = keys != null
-                || Workloads.authenticates(workload)
-                || Workloads.seesReplies(workload)
-                || releases.stream()
-                        .map(StateMachine::options)
-                        .anyMatch(options -> options.needsDryRun()
-                                || options.version() > 0
-                                || !options.retention().equals(MachineOptions.Retention.DEFAULT));
-        try {
-            return run(workload, managed);
-        } catch (SimApplication.UsesTimers found) {
-            if (trace != null) {
-                trace.accept("A fold has scheduled a timer, so the run starts again at the latest feature level.");
-            }
-            return run(workload, true);
-        }
+        return service == null ? runGroups(workload) : run(service, workload);
     }
 
     private Report run(ShardedGroup<S> sharded, Workload workload) {
@@ -517,9 +494,9 @@ public final class SimulatedCluster<S> {
         }
     }
 
-    private Report run(Workload workload, boolean managed) {
+    private Report runGroups(Workload workload) {
         UnevaluatedChecks checks = new UnevaluatedChecks();
-        SimApplication application = new SimApplication(workload, keys, checks.tracking(handlers, Set.of()), managed);
+        SimApplication application = new SimApplication(workload, keys, checks.tracking(handlers, Set.of()));
         List<String> names =
                 IntStream.rangeClosed(1, nodes).mapToObj(number -> "n" + number).toList();
         SimGroup group = SimGroup.of(
@@ -566,7 +543,7 @@ public final class SimulatedCluster<S> {
                 reported.addSuppressed(thrown);
             }
             throw reported;
-        } catch (IllegalArgumentException | SimApplication.UsesTimers refused) {
+        } catch (IllegalArgumentException refused) {
             throw refused;
         } catch (RuntimeException | AssertionError | StackOverflowError broken) {
             throw new IllegalStateException(

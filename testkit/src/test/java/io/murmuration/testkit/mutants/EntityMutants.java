@@ -28,7 +28,7 @@ final class EntityMutants {
                     .caughtBy(Invariant.SCANNED),
             Mutant.of("table is not compacted", "purge", "its files keep replaced rows")
                     .patch("actor/driver/ReplicaPurge.java", "enter(Stage.COMPACT);", "enter(Stage.SNAPSHOT);")
-                    .withEntities("PURGE", "LATEST_LEVEL", "LOSS")
+                    .withEntities("PURGE", "LOSS")
                     .caughtBy(Invariant.PURGED),
             Mutant.of("checkpoint without its last batch", "entities", "no snapshot can be loaded")
                     .patch(

@@ -70,7 +70,7 @@ final class MembersMutants {
                             "new Members(voting, leaving, learning, orders, featureLevel, deleted, predecessors,"
                                     + " machineVersion)",
                             "new Members(voting, leaving, learning, orders)")
-                    .withFaults("UPGRADE", "LOSS", "DOUBLE", "CHANGE_MEMBERS")
+                    .withFaults("LOSS", "CHANGE_MEMBERS")
                     .caughtBy(Invariant.FEATURE_LEVEL),
             Mutant.of("command overtakes an upgrade", "logged results", "it folds a state of the old version")
                     .patch(
@@ -109,7 +109,13 @@ final class MembersMutants {
                             "for (Entry entry : snapshot.entries()) {",
                             "for (Entry entry : snapshot.entries().subList(0, 0)) {")
                     .withFaults("LOST_MAJORITY", "LOSS")
-                    .caughtBy(Invariant.SUCCESSION));
+                    .caughtBy(Invariant.SUCCESSION),
+            Mutant.of(
+                            "session opened below the floor",
+                            "feature levels",
+                            "a leader works by rules that it no longer has")
+                    .patch("core/log/Leader.java", "!floor.isApplied() || overloaded(", "overloaded(")
+                    .caughtBy(Invariant.FLOOR_FIRST));
 
     private MembersMutants() {}
 }

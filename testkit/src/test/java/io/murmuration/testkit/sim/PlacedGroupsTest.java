@@ -22,7 +22,7 @@ final class PlacedGroupsTest {
                     .groups(1)
                     .electionTimeout(Duration.ofMillis(100))
                     .lasting(Duration.ofSeconds(4))
-                    .faults(Fault.PLACED, Fault.CHANGE_MEMBERS, Fault.LATEST_LEVEL, Fault.CRASH, Fault.CUT)
+                    .faults(Fault.PLACED, Fault.CHANGE_MEMBERS, Fault.CRASH, Fault.CUT)
                     .trace(line -> invitations.addAndGet(line.contains("Invited") ? 1 : 0))
                     .run(Registers::next);
         }

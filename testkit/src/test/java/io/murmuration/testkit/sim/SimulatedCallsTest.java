@@ -150,7 +150,7 @@ final class SimulatedCallsTest {
         for (var cluster : List.of(SimulatedCluster.of(handlingRejections()).groups(1), SimulatedCluster.of(service))) {
             cluster.nodes(3)
                     .lasting(Duration.ofSeconds(2))
-                    .faults(Fault.LATEST_LEVEL, Fault.CRASH, Fault.DOUBLE, Fault.LOSS)
+                    .faults(Fault.CRASH, Fault.DOUBLE, Fault.LOSS)
                     .runSeeds(1, 2, seed -> new Clerks());
         }
     }

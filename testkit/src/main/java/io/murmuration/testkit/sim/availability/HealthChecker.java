@@ -5,7 +5,6 @@ import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.status.NodeReport;
 import io.murmuration.actor.status.ReadyRule;
 import io.murmuration.actor.status.StopRule;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.testkit.sim.Violation;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Invariant;
@@ -153,7 +152,6 @@ final class HealthChecker {
                 && status.leader() == null
                 && deployment.groups().get(replica.place()).nodes().stream().noneMatch(HealthChecker::knowsALeader)
                 && status.outgoing().isEmpty()
-                && status.featureLevel() >= FeatureLevel.LOGGED_RESULTS
                 && !canElect(status.members(), "");
     }
 

@@ -1,9 +1,10 @@
 package io.murmuration.testkit.sim.check;
 
-import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.core.apply.Machine;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.StoreRecord;
@@ -11,12 +12,12 @@ import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.SimNode;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Checks the activation of feature levels and machine versions in one group. Not thread-safe. */
 final class ActivationChecker {
@@ -26,31 +27,54 @@ final class ActivationChecker {
 
     private final SimGroup group;
     private final ConfigurationTracker configurations;
-    /** By node: when it last took a step while it allowed the latest level, or -1. */
-    private final long[] allowedAt;
-
-    /** By node and machine version: when it last took a step while its release had that version. */
-    private final Map<String, NavigableMap<Integer, Long>> supportedAt = new HashMap<>();
-
+    private final Support levels = new Support(Invariant.FEATURE_LEVEL, "feature level");
+    private final Support versions = new Support(Invariant.MACHINE_VERSION, "machine version");
     private long committed;
     private int committedLevel = FeatureLevel.BASE;
 
+    /** Remembers when each node last took a step while it supported a level or a version. */
+    private final class Support {
+        private final Invariant invariant;
+        private final String what;
+        private final Map<String, NavigableMap<Integer, Long>> supportedAt = new HashMap<>();
+
+        Support(Invariant invariant, String what) {
+            this.invariant = invariant;
+            this.what = what;
+        }
+
+        void note(SimNode node, int number) {
+            supportedAt
+                    .computeIfAbsent(node.name(), _ -> new TreeMap<>())
+                    .put(number, node.environment().now());
+        }
+
+        void requireOfAll(SimNode leader, int number, Members members) {
+            double earliest = leader.environment().now()
+                    - CONFIRMATION_TIMEOUTS * group.electionTimeout().toNanos();
+            for (Peer member : members.everyone().toList()) {
+                if (supportedAt.getOrDefault(member.node(), new TreeMap<>()).tailMap(number).values().stream()
+                        .noneMatch(at -> at >= earliest)) {
+                    throw invariant.violatedBy(leader.name() + " activated " + what + " " + number + ", which "
+                            + member.node() + " did not support within the last election timeout.");
+                }
+            }
+        }
+    }
+
     ActivationChecker(SimGroup group, ConfigurationTracker configurations) {
         this.group = group;
-        this.allowedAt = new long[group.names().size()];
-        Arrays.fill(allowedAt, -1);
         this.configurations = configurations;
     }
 
     void stepped(SimNode node) {
         int version = node.up() ? node.environment().machine(node).options().version() : 0;
         if (version > 0) {
-            supportedAt
-                    .computeIfAbsent(node.name(), name -> new TreeMap<>())
-                    .put(version, node.environment().now());
+            versions.note(node, version);
         }
-        if (node.up() && node.environment().featureLevel(node) > FeatureLevel.BASE) {
-            allowedAt[node.number()] = node.environment().now();
+        int level = node.up() ? node.environment().featureLevel(node) : FeatureLevel.FLOOR;
+        if (level > FeatureLevel.FLOOR) {
+            levels.note(node, level);
         }
     }
 
@@ -62,83 +86,55 @@ final class ActivationChecker {
     }
 
     void writes(SimNode node, StoreRecord record) {
-        ReplicatedLog log = node.log();
-        if (log == null || !log.leading() || !(record instanceof StoreRecord.EntriesAppended appended)) {
+        if (!node.leads() || !(record instanceof StoreRecord.EntriesAppended appended)) {
             return;
         }
         for (Entry entry : appended.entries()) {
-            if (entry.payload() instanceof Payload.MembersSet set
-                    && configurations.countedBy(node).stream()
-                            .anyMatch(before ->
-                                    before.featureLevel() < set.members().featureLevel())) {
-                stepped(node);
-                set.members().everyone().forEach(member -> requireAllowed(node, entry, member));
+            if (entry.payload() instanceof Payload.MembersSet(Members members)) {
+                configures(node, members);
+            } else if (!(entry.payload() instanceof Payload.NoOp)) {
+                requireFloor(node, () -> "appends " + EventFormatter.of(entry));
             }
-            if (entry.payload() instanceof Payload.MembersSet set
-                    && configurations.countedBy(node).stream()
-                            .anyMatch(before ->
-                                    before.machineVersion() < set.members().machineVersion())) {
-                stepped(node);
-                set.members()
-                        .everyone()
-                        .forEach(member -> requireSupported(node, set.members().machineVersion(), member));
+        }
+    }
+
+    private void configures(SimNode leader, Members members) {
+        stepped(leader);
+        for (Members before : configurations.countedBy(leader)) {
+            if (members.featureLevel() > Math.max(FeatureLevel.FLOOR, before.featureLevel())) {
+                levels.requireOfAll(leader, members.featureLevel(), members);
             }
+            if (members.machineVersion() > before.machineVersion()) {
+                versions.requireOfAll(leader, members.machineVersion(), members);
+            }
+        }
+    }
+
+    /** A leader without a state applies nothing, so only its log counts. */
+    void requireFloor(SimNode leader, Supplier<String> work) {
+        Machine<?> machine = leader.machine();
+        int level = machine != null && machine.hasState()
+                ? machine.members().featureLevel()
+                : configurations.of(leader).featureLevel();
+        if (level < FeatureLevel.FLOOR) {
+            throw Invariant.FLOOR_FIRST.violatedBy(
+                    leader.name() + " " + work.get() + " at feature level " + level + ".");
         }
     }
 
     void committed(List<Entry> entries) {
         for (Entry entry : entries) {
-            if (entry.index() <= committed) {
-                continue;
+            if (entry.index() > committed && entry.payload() instanceof Payload.MembersSet(Members members)) {
+                if (members.featureLevel() < committedLevel) {
+                    throw Invariant.FEATURE_LEVEL.violatedBy("The feature level decreased at " + entry.id() + ".");
+                }
+                committedLevel = members.featureLevel();
             }
-            committed = entry.index();
-            if (entry.payload() instanceof Payload.MembersSet set) {
-                require(
-                        set.members().featureLevel() >= committedLevel,
-                        "The feature level decreased at " + entry.id() + ".");
-                committedLevel = set.members().featureLevel();
-            } else if (entry.payload() instanceof Payload.Proposed proposed) {
-                require(
-                        group.codec().featureLevel(proposed.command()) <= committedLevel,
-                        "The command at " + entry.id() + " needs a feature level that is not active.");
-            } else if (!(entry.payload() instanceof Payload.NoOp || entry.payload() instanceof Payload.OpenSession)) {
-                require(
-                        committedLevel
-                                >= (entry.payload() instanceof Payload.SchemaChanged
-                                                || entry.payload() instanceof Payload.Evaluated
-                                                || (entry.payload() instanceof Payload.EffectCompleted done
-                                                        && done.receiver() != null)
-                                        ? FeatureLevel.LOGGED_RESULTS
-                                        : FeatureLevel.MANAGED_STATE),
-                        EventFormatter.of(entry) + " needs a feature level that is not active.");
-            }
+            committed = Math.max(committed, entry.index());
         }
     }
 
-    private void requireAllowed(SimNode leader, Entry entry, Peer member) {
-        long at = allowedAt[group.names().indexOf(member.node())];
-        require(
-                at >= 0
-                        && leader.environment().now() - at
-                                <= CONFIRMATION_TIMEOUTS
-                                        * group.electionTimeout().toNanos(),
-                leader.name() + " activated a feature level at " + entry.id() + ", which " + member.node()
-                        + " did not allow within the last election timeout.");
-    }
-
-    private void requireSupported(SimNode leader, int version, Peer member) {
-        double earliest = leader.environment().now()
-                - CONFIRMATION_TIMEOUTS * group.electionTimeout().toNanos();
-        if (supportedAt.getOrDefault(member.node(), new TreeMap<>()).tailMap(version).values().stream()
-                .noneMatch(at -> at >= earliest)) {
-            throw Invariant.MACHINE_VERSION.violatedBy(leader.name() + " activated machine version " + version
-                    + ", which " + member.node() + " did not support within the last election timeout.");
-        }
-    }
-
-    private static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw Invariant.FEATURE_LEVEL.violatedBy(otherwise);
-        }
+    int committedLevel() {
+        return committedLevel;
     }
 }

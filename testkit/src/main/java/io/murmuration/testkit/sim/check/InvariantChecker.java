@@ -117,6 +117,7 @@ public final class InvariantChecker extends RaftChecker {
 
     @Override
     public void awaitsDryRun(SimNode node) {
+        super.awaitsDryRun(node);
         if (leadership != null) {
             leadership.awaitsDryRun(node);
         }

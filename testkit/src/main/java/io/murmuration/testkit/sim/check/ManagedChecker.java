@@ -225,11 +225,6 @@ public final class ManagedChecker {
 
     // ---- for the checks of liveness
 
-    /** Whether the original group has committed the feature level that timers, effects and keys need. */
-    public boolean isActive() {
-        return original != null && original.featureLevel() >= FeatureLevel.MANAGED_STATE;
-    }
-
     /** The elapsed time at which the next timer of the node's group is due; {@link Long#MAX_VALUE} without timers. */
     public long nextDue(SimNode node) {
         ManagedModel.Timer timer = Objects.requireNonNull(logOf(node)).model.nextTimer();

@@ -66,7 +66,7 @@ import org.jspecify.annotations.Nullable;
  * {@link ManagedModel} expects. The actions of the observed folds then update the model. Not thread-safe.
  */
 final class ManagedLog {
-    private static final long POSTPONE_MILLIS = 5_000;
+
     private static final long PROBE_MILLIS = 1_000;
     private static final long LATE_MILLIS_MAX = 7 * 24 * 3_600_000L;
     private static final int ERASED_TIMERS_MAX = 256;
@@ -149,10 +149,6 @@ final class ManagedLog {
     /** The last index that the model has passed. */
     long index() {
         return first + passed.size() - 1;
-    }
-
-    int featureLevel() {
-        return featureLevel;
     }
 
     long term() {
@@ -252,12 +248,12 @@ final class ManagedLog {
             aborted = decision.reply();
             tally.count(aborted.cause() == Cause.FOLD_THREW ? Counted.EXCEPTION : Counted.BACKLOG_FULL);
             require(
-                    payload instanceof Payload.Proposed || aborted.cause() != Cause.FOLD_THREW || !keepsWork(),
+                    payload instanceof Payload.Proposed || aborted.cause() != Cause.FOLD_THREW,
                     Invariant.TIMER_ONCE,
                     () -> entry.id() + " drops work that has no caller.");
         }
         boolean keyReused = false;
-        boolean activates = false;
+        int levelBefore = featureLevel;
         failedResumesAllowed += payload instanceof Payload.Tick ? 0 : 2;
         if (payload instanceof Payload.Proposed proposed) {
             SystemCommand intervention = SystemCommand.of(proposed.command());
@@ -281,8 +277,6 @@ final class ManagedLog {
             leaderEntries++;
             model.retention = set.retention();
         } else if (payload instanceof Payload.MembersSet set) {
-            activates =
-                    featureLevel < FeatureLevel.CHECKED_REPLAY || set.members().machineVersion() > model.version;
             configure(entry, set.members(), fold);
         } else if (entry.term() > term) {
             term = entry.term();
@@ -302,7 +296,7 @@ final class ManagedLog {
             upgrade.requireDone(entry, fold.command());
             perform(fold);
         }
-        if (featureLevel >= FeatureLevel.CHECKED_REPLAY && activates && !keepsWork()) {
+        if (levelBefore < featureLevel && featureLevel == FeatureLevel.CHECKED_REPLAY) {
             beginIndexChanges();
         }
         model.held &= hasImplausibleTimer() ? ~0 : ~StoredHold.RELEASES_LATE_TIMERS;
@@ -466,22 +460,16 @@ final class ManagedLog {
                     (timer.command() instanceof Redeployment.Changing changing
                                     && !IntStream.range(0, group.releases().size())
                                             .allMatch(changing::isReadableBy))
-                            || (!keepsWork()
-                                    && scarceMemory
-                                    && group.hasRows()
-                                    && aside.why().startsWith(GrowthCheck.REFUSAL))
-                            || ((keepsWork() || group.hasEntities())
-                                    && throwsInAny(entry, (Command<?>) timer.command())),
+                            || throwsInAny(entry, (Command<?>) timer.command()),
                     Invariant.TIMER_ONCE,
                     () -> entry.id() + " sets " + timer + " aside, although every release applies it.");
             noteFailure(entry, timer);
         } else if (awaits) {
             require(
                     upgrade.hasFailed()
-                            || (keepsWork() && scarceDisk && waitsFor.endsWith("disk space"))
-                            || (keepsWork() && scarceMemory)
-                            || (keepsWork()
-                                    && group.hasRows()
+                            || (scarceDisk && waitsFor.endsWith("disk space"))
+                            || scarceMemory
+                            || (group.hasRows()
                                     && (relationsDiffer() || throwsInAny(entry, (Command<?>) timer.command()))),
                     Invariant.TIMER_ONCE,
                     () -> entry.id() + " parks " + timer + " as " + waitsFor + " without a cause.");
@@ -506,9 +494,9 @@ final class ManagedLog {
     private void setAside(Entry entry, Payload.EffectCompleted completion) {
         complete(entry, completion, new Reply.Aborted(Cause.FOLD_THREW, ""), null);
         require(
-                keepsWork() && entry.id().equals(completed.get(completion.id())),
+                entry.id().equals(completed.get(completion.id())),
                 Invariant.RESULT_ONCE,
-                () -> entry.id() + " sets a result aside at level " + featureLevel + ", or twice.");
+                () -> entry.id() + " sets a result aside twice.");
         Timer timer = new Timer(
                 "//result/" + completion.key() + "/" + completion.id(),
                 time.elapsedMillis(),
@@ -528,10 +516,6 @@ final class ManagedLog {
     /** Whether a timer was set aside where a release throws for it, which may also follow a retry. */
     boolean hasFailed(Timer timer) {
         return failed.contains(timer.command());
-    }
-
-    private boolean keepsWork() {
-        return featureLevel >= FeatureLevel.LOGGED_RESULTS;
     }
 
     private void fire(Entry entry, Payload payload, Reply.@Nullable Aborted aborted, @Nullable Fold fold) {
@@ -564,14 +548,8 @@ final class ManagedLog {
         reachedMillis = ManagedModel.CLOCK.equals(due.waitsFor()) ? due.dueMillis() : reachedMillis;
         if (aborted == null) {
             tally.count(Counted.TIMER);
-        } else if (aborted.cause() == Cause.BACKLOG_FULL) {
-            require(
-                    featureLevel < FeatureLevel.PENDING_WORK,
-                    Invariant.IDLE_LOG,
-                    () -> entry.id() + " postpones " + due + " instead of parking it.");
-            model.schedule(new Timer(due.key(), time.elapsedMillis() + POSTPONE_MILLIS, due.command()));
         } else {
-            requireThrows(entry, (Command<?>) due.command());
+            throw Invariant.IDLE_LOG.violatedBy(entry.id() + " postpones " + due + " instead of parking it.");
         }
     }
 
@@ -608,11 +586,9 @@ final class ManagedLog {
         boolean rises = members.machineVersion() > model.version;
         boolean migrates = rises
                 && group.releases().stream().anyMatch(each -> each.options().upgrade() != null);
-        if (rises && keepsWork() && group.hasEntities()) {
+        if (rises && group.hasEntities()) {
             upgrade.activated(model.version);
             migrates = false;
-        } else if (migrates && fold == null && group.hasRows()) {
-            migrates = !defersMigration(entry, members.machineVersion());
         }
         require(
                 migrates == (fold != null),
@@ -625,6 +601,7 @@ final class ManagedLog {
         }
     }
 
+    /** In a stored log of that one level, a timer builds the indices. */
     @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     private void beginIndexChanges() {
         EntityState<?> declared = EntityState.in(group.lastRelease().initial());
@@ -636,19 +613,6 @@ final class ManagedLog {
             model.schedule(new Timer(Maintenance.INDEX.timer().key(), time.elapsedMillis(), Maintenance.INDEX));
             mayTick = true;
         }
-    }
-
-    /** A migration that uses rows becomes a timer. */
-    private boolean defersMigration(Entry entry, int version) {
-        StateMachine<?> release = group.lastRelease();
-        Command<?> command = Objects.requireNonNull(release.options().upgrade()).command(model.version, version);
-        Meta meta = time.meta(entry.index(), entry.term(), id, version);
-        if (command == null
-                || !throwsIn(release, RuledCells.of(state, FoldRules.LATEST.withoutRows()), command, meta)) {
-            return false;
-        }
-        defer(command, version);
-        return true;
     }
 
     private void defer(Command<?> migration, int version) {
@@ -688,7 +652,7 @@ final class ManagedLog {
                 emitted.put(effect.id(), effect);
                 model.emit(effect);
                 shares.emitted(effect, fold.command());
-                mayTick |= featureLevel >= FeatureLevel.PENDING_WORK;
+                mayTick = true;
             } else if (!(action instanceof Action.Publish)) {
                 model.cancel(action.key());
             }
@@ -697,7 +661,7 @@ final class ManagedLog {
 
     /** One fold may exceed the limit, but only a small partition may emit once it is reached. */
     private void requireRoom(@Nullable Fold fold) {
-        if (fold == null || featureLevel < FeatureLevel.MANAGED_STATE) {
+        if (fold == null) {
             return;
         }
         for (Action action : fold.result().actions()) {
@@ -724,7 +688,7 @@ final class ManagedLog {
     private void requireCause(Entry entry, Encoded command, Reply.@Nullable Aborted aborted) {
         if (aborted != null && aborted.cause() == Cause.FOLD_THREW) {
             requireThrows(entry, (Command<?>) group.codec().decode(command));
-        } else if (aborted != null && keepsWork() && aborted.why().endsWith(Refusals.INDEX_NOT_READY)) {
+        } else if (aborted != null && aborted.why().endsWith(Refusals.INDEX_NOT_READY)) {
             requireThrows(entry, (Command<?>) group.codec().decode(command));
         } else if (aborted != null && aborted.why().endsWith(Refusals.NOT_ON_ALL_MEMBERS)) {
             require(
@@ -756,8 +720,8 @@ final class ManagedLog {
 
     private boolean throwsInAny(Entry entry, Command<?> command) {
         Meta meta = RecordedCallers.of(entry, time.meta(entry.index(), entry.term(), id, model.version));
-        FoldRules rules = new FoldRules(true, true, keepsWork());
-        boolean unattended = featureLevel >= FeatureLevel.BOUNDED_REPLIES && entry.payload() instanceof Payload.Held;
+        FoldRules rules = FoldRules.LATEST;
+        boolean unattended = entry.payload() instanceof Payload.Held;
         Object before = group.hasRows() ? RuledCells.of(state, unattended ? rules.withoutReceiver() : rules) : state;
         return group.releases().stream().anyMatch(release -> throwsIn(release, before, command, meta));
     }
@@ -786,9 +750,7 @@ final class ManagedLog {
                 return true;
             }
         }
-        return (keepsWork() && InvalidKeys.isRefusal(result))
-                || (featureLevel >= FeatureLevel.BOUNDED_REPLIES
-                        && group.codec().isOversized(result.reply()));
+        return InvalidKeys.isRefusal(result) || group.codec().isOversized(result.reply());
     }
 
     private static void require(boolean holds, Invariant invariant, Supplier<String> otherwise) {

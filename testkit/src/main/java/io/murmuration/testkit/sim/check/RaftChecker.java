@@ -152,7 +152,18 @@ public abstract class RaftChecker implements SimObserver {
 
     @Override
     public void delivers(SimNode node, Object effect, Delivery delivery) {
+        activations.requireFloor(node, () -> "delivers " + effect);
         holds.delivers(node, effect, delivery);
+    }
+
+    @Override
+    public void awaitsDryRun(SimNode node) {
+        activations.requireFloor(node, () -> "asks for a dry run");
+    }
+
+    /** The feature level of the committed log. */
+    public int featureLevel() {
+        return activations.committedLevel();
     }
 
     public HoldChecker holds() {

@@ -1,7 +1,6 @@
 package io.murmuration.testkit.sim.check;
 
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.internal.Cells;
@@ -41,7 +40,7 @@ final class SchemaLog {
                 : entry.payload().unevaluated();
         if (payload instanceof Payload.MembersSet set) {
             version = Math.max(version, set.members().machineVersion());
-            if (version > active && set.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS) {
+            if (version > active) {
                 changes.put(entry.index(), cells -> PendingUpgrade.begun(cells, active, 1));
             }
         } else if (payload instanceof Payload.SchemaChanged changed) {

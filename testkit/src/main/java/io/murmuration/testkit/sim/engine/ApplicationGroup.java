@@ -2,7 +2,6 @@ package io.murmuration.testkit.sim.engine;
 
 import io.murmuration.Group;
 import io.murmuration.actor.driver.EffectRunner;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.check.QuiescenceChecker;
 import io.murmuration.testkit.sim.check.RaftChecker;
@@ -46,11 +45,6 @@ public abstract class ApplicationGroup extends EngineGroup {
                 group().codec(),
                 RESULT_BYTES_MAX,
                 job -> complete(node, job));
-    }
-
-    @Override
-    public int featureLevel(SimNode node) {
-        return FeatureLevel.LATEST;
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.SnapshotRpc;
-import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.check.CatchUpChecker;
 import io.murmuration.testkit.sim.check.RaftChecker;
 import io.murmuration.testkit.sim.model.SimGroup;
@@ -275,11 +274,6 @@ public abstract class EngineGroup implements Environment {
     @Override
     public void checked(Runnable check) {
         engine.checked(check);
-    }
-
-    @Override
-    public boolean upgrades() {
-        return profile.has(Fault.UPGRADE);
     }
 
     public CatchUpChecker catchUp() {

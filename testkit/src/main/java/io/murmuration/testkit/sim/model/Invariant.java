@@ -51,8 +51,8 @@ public enum Invariant {
     OWN_GROUP("A group accepts no message, record or command of another group."),
     NEIGHBOURS_LIVE("Stopping a replica does not affect the other groups on its node."),
     WAKES("A quiescent replica has caught up, and wakes when a replica that it relies on stops."),
-    FEATURE_LEVEL(
-            "A feature level is activated only while all members allow it, never decreases, and precedes its use."),
+    FEATURE_LEVEL("The feature level never decreases, and exceeds the floor only while all members allow it."),
+    FLOOR_FIRST("A leader logs no session, command, tick or result, and runs no dry run or effect, below the floor."),
     ENCODING("Every command, reply and state is unchanged after encoding and decoding."),
     STILL_STATE("Nothing is folded into a mutable state while its snapshot is being encoded."),
     COMMIT_SURVIVES("A replica never drops an entry stored as committed, or serves a read from before it."),

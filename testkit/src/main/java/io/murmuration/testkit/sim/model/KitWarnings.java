@@ -33,7 +33,7 @@ public final class KitWarnings {
     public static void ofLargeReply(Object command, Reply.Unencodable lost, boolean entities) {
         print("the caller of " + command.getClass().getName() + " would not get its reply (" + lost.why()
                 + (entities
-                        ? " From feature level 8, a group refuses the command, unless its reply is just the entity.)"
+                        ? " A group refuses the command, unless its reply is just the entity.)"
                         : " The command would take effect, and fail with ReplyLost.)"));
     }
 }

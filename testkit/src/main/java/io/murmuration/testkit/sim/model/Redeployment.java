@@ -12,12 +12,12 @@ import java.util.function.BooleanSupplier;
  * changed its type.
  */
 public record Redeployment(SimCodec shared, int release) implements Codec {
-    /** The initial entity of a machine whose folds work at feature level 6, where they are the same in all releases. */
+    /** The initial entity of a machine whose folds are the same in all releases of one version. */
     public interface SameFolds {}
 
     /**
-     * The initial entity of a machine whose folds return random results, or throw, once those are logged. Each
-     * {@link #VARIANTS} successive releases have one version, and a node takes the next of them at every restart.
+     * The initial entity of a machine whose folds return random results, or throw. Each {@link #VARIANTS} successive
+     * releases have one version, and a node takes the next of them at every restart.
      */
     public interface RandomFolds extends SameFolds {
         int VARIANTS = 3;

@@ -9,7 +9,6 @@ import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.Encodings;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.hash.ValueDigests;
 import io.murmuration.core.model.request.KeyedCommand;
@@ -48,11 +47,6 @@ public final class SimCodec implements Codec {
     /** Chosen so that block boundaries differ from chunk boundaries. */
     private static final int BLOCK_BYTES = 700;
 
-    /**
-     * During upgrades, one in this many commands needs the latest feature level, which is stored as its serializer id.
-     */
-    private static final int MARKED_ONE_IN = 4;
-
     private final List<Object> values = new ArrayList<>();
     private final List<Record> snapshots = new ArrayList<>();
     private final Map<Object, Encoded> replies = new HashMap<>();
@@ -66,7 +60,7 @@ public final class SimCodec implements Codec {
     private long layout;
     private int weight;
     private int snapshotBytesMin;
-    private boolean upgrading;
+
     private boolean mutable;
     private ToIntFunction<Object> realSize;
 
@@ -102,15 +96,9 @@ public final class SimCodec implements Codec {
         }
     }
 
-    /**
-     * Sets what this codec pretends of the values.
-     *
-     * @param marksCommands whether some commands need the latest feature level from now on
-     * @param pausesSnapshots whether every state counts as mutable
-     */
-    public void simulate(boolean marksCommands, boolean pausesSnapshots) {
-        upgrading = marksCommands;
-        mutable = pausesSnapshots;
+    /** Makes every state count as mutable, so that snapshots pause the folds. */
+    public void pauseForSnapshots() {
+        mutable = true;
     }
 
     /** Whether values pass through a production codec, as those of an application do. */
@@ -181,29 +169,7 @@ public final class SimCodec implements Codec {
 
     private Encoded asked(Command<?> command) {
         check("The command", command, codec -> codec.encodeForLog(command));
-        Encoded encoded =
-                numbered(command, manifests.computeIfAbsent(command.getClass().getName(), this::weighed));
-        return upgrading && values.size() % MARKED_ONE_IN == 0
-                ? new Encoded(FeatureLevel.LATEST, encoded.manifest(), encoded.bytes())
-                : encoded;
-    }
-
-    @Override
-    public int featureLevel(Encoded command) {
-        if (SourcedCommand.hasSource(command)) {
-            return FeatureLevel.LOGGED_RESULTS;
-        }
-        if (KeyedCommand.hasSpellings(command)) {
-            return FeatureLevel.CHECKED_REPLAY;
-        }
-        SystemCommand intervention = SystemCommand.of(command);
-        if (intervention != null) {
-            return intervention.featureLevel();
-        }
-        if (entities) {
-            return FeatureLevel.PENDING_WORK;
-        }
-        return KeyedCommand.isKeyed(command) ? FeatureLevel.MANAGED_STATE : command.serializer();
+        return numbered(command, manifests.computeIfAbsent(command.getClass().getName(), this::weighed));
     }
 
     @Override

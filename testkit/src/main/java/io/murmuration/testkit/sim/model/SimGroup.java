@@ -115,11 +115,6 @@ public record SimGroup(
                         .anyMatch(release -> States.kinds(release.initial()).hasCalls());
     }
 
-    /** Whether commands must wait for the latest feature level. */
-    public boolean needsLatestLevel() {
-        return rejectsOnException() || hasTable();
-    }
-
     public boolean hasFeed() {
         return releases.stream().anyMatch(release -> release.options().publishing() != null);
     }
@@ -143,7 +138,7 @@ public record SimGroup(
         return new SimGroup(name, names, names.subList(0, count), releases, codec, electionTimeout, laws);
     }
 
-    /** Whether a release has kinds, tables, indices or requests, which are refused below feature level 6. */
+    /** Whether a release has kinds, tables, indices or requests. */
     @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     public boolean hasRows() {
         return releases.stream()

@@ -1,6 +1,5 @@
 package io.murmuration.testkit.sim.model;
 
-import io.murmuration.machine.Command;
 import io.murmuration.testkit.sim.Call;
 import io.murmuration.testkit.sim.Workload;
 
@@ -10,11 +9,6 @@ public final class Workloads {
 
     public static boolean seesReplies(Workload workload) {
         return overrides(workload, "ended", Call.class);
-    }
-
-    /** Such commands are refused below the latest feature level. */
-    public static boolean authenticates(Workload workload) {
-        return overrides(workload, "authenticate", int.class, Command.class);
     }
 
     private static boolean overrides(Workload workload, String method, Class<?>... parameters) {

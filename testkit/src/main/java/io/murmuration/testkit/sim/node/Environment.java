@@ -117,7 +117,7 @@ public interface Environment {
 
     /** The highest feature level that a node's current process allows. */
     default int featureLevel(SimNode node) {
-        return FeatureLevel.FLOOR;
+        return FeatureLevel.LATEST;
     }
 
     /** The release of the state machine that a node's current process runs. */
@@ -169,11 +169,6 @@ public interface Environment {
         check.run();
     }
 
-    /** Whether the nodes may run below the latest feature level for a while. */
-    default boolean upgrades() {
-        return true;
-    }
-
     /** Whether a later release will replace the node's, so that its folds may throw. */
     default boolean isOutdated(SimNode node) {
         return false;
@@ -188,9 +183,6 @@ public interface Environment {
     default boolean mayFailToFold(SimNode node) {
         return true;
     }
-
-    /** A fold has scheduled a timer or emitted an effect. */
-    default void acts() {}
 
     /** What a starting replica shares with those of its process that have the same folds. By default there are none. */
     default ReplayMismatches mismatches(SimNode node) {

@@ -1,7 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
 import io.murmuration.core.apply.Machine;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.IndexCheck;
@@ -56,7 +55,7 @@ public final class IndexChecks {
         if (machine == null || !machine.hasState()) {
             return node.label() + " has no state";
         }
-        if (EntityState.in(machine.state()) == null || machine.members().featureLevel() < FeatureLevel.LOGGED_RESULTS) {
+        if (EntityState.in(machine.state()) == null) {
             return null;
         }
         Object plain = node.state();

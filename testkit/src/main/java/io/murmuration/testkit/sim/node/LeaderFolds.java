@@ -82,8 +82,4 @@ public final class LeaderFolds {
     public List<CalledFold> emitters() {
         return reported;
     }
-
-    boolean isAnyCommitted() {
-        return !committed.isEmpty();
-    }
 }

@@ -80,7 +80,7 @@ final class ResultChecker implements FoldInterceptor {
     public Applied<?, ?> around(Object before, Command<?> command, Meta meta, Supplier<Applied<?, ?>> fold) {
         if (States.cells(before).isDryRun()) {
             environment.works(node);
-            return logsResults(before) ? evaluate(before, command, meta, fold) : fold.get();
+            return evaluate(before, command, meta, fold);
         }
         Evaluation leader = expected.get(meta.index());
         return leader == null

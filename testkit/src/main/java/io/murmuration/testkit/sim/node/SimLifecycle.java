@@ -50,7 +50,7 @@ final class SimLifecycle implements ReplicaLifecycle.Host {
                 new GroupDriver.Settings(
                         node.group().name(),
                         node.group().electionTimeout().toNanos(),
-                        node.allowsLineage(),
+                        true,
                         List.of(startup.keptHistory())));
     }
 

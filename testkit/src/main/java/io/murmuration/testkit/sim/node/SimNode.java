@@ -328,10 +328,6 @@ public final class SimNode {
         return lifecycle == null ? FeatureLevel.BASE : lifecycle.featureLevel();
     }
 
-    boolean allowsLineage() {
-        return environment.featureLevel(this) >= FeatureLevel.LINEAGE;
-    }
-
     /** The replica, if it is halted. */
     public @Nullable HaltedReplica halted() {
         GroupDriver driver = lifecycle == null ? null : lifecycle.driver();

@@ -222,15 +222,12 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         return core;
     }
 
-    /** Most replicas with random folds have no observer, as in production, once the checkers need none. */
+    /** Most replicas with random folds have no observer, as in production. */
     private <S> StateMachine<S> observed(StateMachine<S> application) {
         if (!node.environment().checksFolds()) {
             return application;
         }
-        if (node.group().hasRandomFolds()
-                && (!node.environment().upgrades()
-                        || node.environment().leaderFolds().isAnyCommitted())
-                && node.random().chance(UNOBSERVED)) {
+        if (node.group().hasRandomFolds() && node.random().chance(UNOBSERVED)) {
             return application;
         }
         StateMachine.Observer checks = node.group().hasEntities()
@@ -238,9 +235,6 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 : (command, meta, before, result) ->
                         node.environment().observer().folded(node, command, meta, before, result);
         return application.observed((command, meta, before, result) -> {
-            if (!result.actions().isEmpty()) {
-                node.environment().acts();
-            }
             node.environment().folded(node, meta.index());
             checks.folded(command, meta, before, result);
         });

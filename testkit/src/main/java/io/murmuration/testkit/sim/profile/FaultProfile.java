@@ -24,7 +24,7 @@ public final class FaultProfile {
     private static final double ADMIN_REQUEST_CHANCE = 0.4;
     private static final double FEW_SESSIONS_CHANCE = 0.2;
     private static final double LATER = 0.25;
-    private static final double ACTIVATED = 0.7;
+    private static final double INCIDENT_CHANCE = 0.7;
 
     /** A restore has the most outcomes, so it is chosen more often. */
     private static final List<Fault> INCIDENTS = List.of(
@@ -145,9 +145,6 @@ public final class FaultProfile {
         }
         if (steady != null) {
             faults.add(steady.kind());
-            if (steady.hasLatestLevel()) {
-                faults.add(Fault.LATEST_LEVEL);
-            }
         }
         limits = steady != null ? steady.limits() : has(Fault.FEW_SESSIONS) ? fewSessions(wide, nodes, random) : wide;
     }
@@ -259,17 +256,14 @@ public final class FaultProfile {
         return has(fault) ? drawn : 0;
     }
 
-    /** An incident needs the latest feature level, and a run has at most one. */
+    /** A run has at most one incident, and none after an upgrade. */
     private void drawIncident(boolean oneGroup, SimRandom random) {
         boolean few = allowed.size() <= FEW;
-        if (has(Fault.UPGRADE) || !random.chance(few ? NAMED : ACTIVATED)) {
+        if (has(Fault.UPGRADE) || !random.chance(few ? NAMED : INCIDENT_CHANCE)) {
             return;
         }
         List<Fault> incidents = INCIDENTS.stream().filter(allowed::contains).toList();
         List<Fault> successions = SUCCESSIONS.stream().filter(allowed::contains).toList();
-        if (allowed.contains(Fault.LATEST_LEVEL) || !incidents.isEmpty() || !successions.isEmpty()) {
-            faults.add(Fault.LATEST_LEVEL);
-        }
         if (oneGroup && !incidents.isEmpty() && ((few && successions.isEmpty()) || random.chance(NAMED))) {
             faults.add(random.pick(incidents));
         } else if (oneGroup && !successions.isEmpty()) {

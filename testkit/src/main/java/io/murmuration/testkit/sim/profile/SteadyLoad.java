@@ -29,8 +29,8 @@ public record SteadyLoad(
         int snapshotEvery,
         long bytesPerTimeout) {
     private static final List<Fault> KINDS = List.of(Fault.LASTING_FAULTS, Fault.PLANNED_WORK);
-    private static final Set<Fault> VARIANTS = EnumSet.of(
-            Fault.PRIORITIES, Fault.LEASE_READS, Fault.DISTANCE, Fault.LATEST_LEVEL, Fault.HINT, Fault.UPGRADE);
+    private static final Set<Fault> VARIANTS =
+            EnumSet.of(Fault.PRIORITIES, Fault.LEASE_READS, Fault.DISTANCE, Fault.HINT, Fault.UPGRADE);
 
     /** The share of runs, unless no other faults are allowed. */
     private static final double SHARE = 0.2;
@@ -64,19 +64,15 @@ public record SteadyLoad(
                 Math.max(200_000, 3L * weight * (timeout / pace) / 2) * random.pick(List.of(1, 1, 4)));
     }
 
-    /** At the latest feature level, the heap holds only a part of the log. Otherwise it has the lowest valid limit. */
+    /** The heap holds only a part of the log. */
     NodeLimits limits() {
         NodeLimits wide = NodeLimits.WIDE;
         long bytes = (long) snapshotEvery * weight;
         return new NodeLimits(
                 wide.gatewayBytesMax(),
-                hasLatestLevel() ? (long) COMMANDS_IN_HEAP * weight : 4 * bytes,
+                (long) COMMANDS_IN_HEAP * weight,
                 bytes,
                 wide.chunkBytes(),
                 wide.machine().withSnapshotBytes(bytes));
-    }
-
-    boolean hasLatestLevel() {
-        return variants.contains(Fault.LATEST_LEVEL) && !variants.contains(Fault.UPGRADE);
     }
 }

@@ -214,10 +214,8 @@ final class FaultInjector {
     private boolean mayLose(SimNode node) {
         for (RunningGroup group : simulation.groups()) {
             SimNode each = group.node(node.name());
-            if (each.lost()
-                    || !group.checker().founded()
-                    || group.awaitsDryRuns()
-                    || !group.operators().survives(each)) {
+            if (each.lost() || !group.checker().founded() || !group.operators().survives(each)) {
+
                 return false;
             }
         }

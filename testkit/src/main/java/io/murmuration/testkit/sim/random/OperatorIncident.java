@@ -2,7 +2,6 @@ package io.murmuration.testkit.sim.random;
 
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.log.ReplicatedLog;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.testkit.sim.Fault;
@@ -62,8 +61,7 @@ abstract class OperatorIncident {
         List<SimNode> voters = simulation.nodes().stream()
                 .filter(node -> !node.lost() && members.voters().contains(node.self()))
                 .collect(Collectors.toCollection(ArrayList::new));
-        if (voters.size() < Math.max(VOTERS_MIN, members.everyone().count())
-                || members.featureLevel() < FeatureLevel.LINEAGE) {
+        if (voters.size() < Math.max(VOTERS_MIN, members.everyone().count())) {
             return;
         }
         Collections.shuffle(voters, new Random(random.nextLong()));

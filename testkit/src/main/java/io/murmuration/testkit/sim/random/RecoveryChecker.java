@@ -87,17 +87,7 @@ final class RecoveryChecker {
         if (simulation.profile().has(Fault.CHANGE_MEMBERS)) {
             replaceLost();
         }
-        if (simulation.profile().has(Fault.UPGRADE) || simulation.managed()) {
-            int version = group.machine(group.nodes().get(0)).options().version();
-            // A member with a lost disk never confirms, so it blocks activation until it is replaced.
-            await(
-                    () -> (members().featureLevel() == FeatureLevel.LATEST
-                                    && members().machineVersion() == version)
-                            || healthy().size() < members().everyone().count(),
-                    "the feature level or the machine version is not activated");
-            group.group().codec().simulate(false, simulation.profile().has(Fault.MUTABLE_STATE));
-        }
-        await(() -> !group.awaitsDryRuns(), "the feature level is not activated");
+        awaitActivations();
         compare(COMPARISONS_UNDER_LOAD_MAX);
         group.clients().close();
         await(() -> group.clients().open() == 0, "calls are still in flight");
@@ -121,15 +111,11 @@ final class RecoveryChecker {
         equal();
         compare(1);
         simulation.holdAppends(false);
-        if (simulation.managed() && group.checker().managed().isActive()) {
-            new IdleGroupChecker(simulation, group, awaitHealthy()).demand();
-        }
+        new IdleGroupChecker(simulation, group, awaitHealthy()).demand();
         if (group.group().hasTable()) {
             awaitHealthy().forEach(this::requireNoLeak);
         }
-        if (members().featureLevel() >= FeatureLevel.LINEAGE) {
-            await(this::removedNodesKnow, "a removed node does not report its removal");
-        }
+        await(this::removedNodesKnow, "a removed node does not report its removal");
         if (simulation.profile().has(Fault.PRIORITIES)) {
             // A node that has stalled as a leader claims no leadership for a while.
             boolean unfit = healthy().stream().anyMatch(node -> {
@@ -142,6 +128,17 @@ final class RecoveryChecker {
             }
             require(preferredLeads(), "no voter with the highest priority is leader after " + waitMax / timeout + " T");
         }
+    }
+
+    private void awaitActivations() {
+        await(() -> members().featureLevel() >= FeatureLevel.FLOOR, "the floor is not activated");
+        int version = group.machine(group.nodes().get(0)).options().version();
+        // A member with a lost disk never confirms, so it blocks any later activation until it is replaced.
+        await(
+                () -> (members().featureLevel() == FeatureLevel.LATEST
+                                && members().machineVersion() == version)
+                        || healthy().size() < members().everyone().count(),
+                "the feature level or the machine version is not activated");
     }
 
     /**
@@ -189,7 +186,7 @@ final class RecoveryChecker {
     /** The last release reads all timers. */
     private void retryTimers() {
         SimNode node = awaitHealthy().get(0);
-        if (simulation.managed() && group.checker().managed().setAside(node, true) > 0) {
+        if (group.checker().managed().setAside(node, true) > 0) {
             group.clients().retryTimers(node);
             await(() -> group.checker().managed().setAside(node, false) == 0, "timers stay set aside after a retry");
             await(() -> group.clients().open() == 0, "calls are still in flight");
@@ -220,7 +217,7 @@ final class RecoveryChecker {
         }
         engine.runFor(purges.busyNanos());
         List<SimNode> members = awaitHealthy();
-        if (members.size() == members().everyone().count() && members().featureLevel() == FeatureLevel.LATEST) {
+        if (members.size() == members().everyone().count()) {
             List<String> failures = new ArrayList<>();
             // An abandoned transfer keeps its snapshot open for a while.
             int timeouts = 2 * SimTableDisk.RELEASE_TIMEOUTS;

@@ -7,23 +7,21 @@ import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.model.SimGroup;
-import io.murmuration.testkit.sim.model.Workloads;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.Arrays;
 
 /**
- * Simulates rolling upgrades and rollbacks in runs with {@link Fault#UPGRADE}: each start of a process picks the
- * feature level that it allows, and a release of the state machine. Other runs keep one level and the first release.
- * Not thread-safe.
+ * Simulates rolling upgrades and rollbacks in runs with {@link Fault#UPGRADE}: each start of a process picks a release
+ * of the state machine, and allows either the floor or the latest feature level. Other runs keep the latest level and
+ * the first release. Not thread-safe.
  */
 final class RollingUpgrades {
 
     private static final double UPGRADED = 0.7;
     private static final double LAST_RELEASE = 0.5;
     private static final int RESTART_TIMEOUTS = 3;
-    private static final int UNDESCRIBED_TIMEOUTS = 30;
 
     private final Simulation simulation;
     private final SimEngine engine;
@@ -39,18 +37,9 @@ final class RollingUpgrades {
     /** So many releases count as one, and take turns. Without the fault, a run has the last of them. */
     private final int variants;
 
-    /** Below the latest level a fold that throws stops the group, and entities are refused. Then only releases vary. */
-    private final boolean mixesLevels;
-
-    /** Processes that start before this time stay at level 6, where all replicas fold and a timer builds indices. */
-    private final long describedFrom;
-
-    /** Calls and callers are refused below the latest level. */
-    private final boolean latestOnly;
-
     private boolean calm;
 
-    RollingUpgrades(Simulation simulation, SimGroup group, SimApplication application, SimRandom random) {
+    RollingUpgrades(Simulation simulation, SimGroup group, SimRandom random) {
         int nodes = group.names().size();
         this.releases = new int[nodes];
         this.variants = group.hasRandomFolds() ? Redeployment.RandomFolds.VARIANTS : 1;
@@ -60,18 +49,8 @@ final class RollingUpgrades {
         this.engine = simulation.engine();
         this.random = random;
         this.active = simulation.profile().has(Fault.UPGRADE);
-        this.latestOnly = group.hasCalls() || Workloads.authenticates(application.workload());
-        this.mixesLevels = active && !latestOnly && !group.needsLatestLevel();
-        SimRandom late = engine.random("stored schema");
-        this.describedFrom = group.hasSameFolds() && !group.redeploysIndices() && late.nextBoolean()
-                ? late.between(0, UNDESCRIBED_TIMEOUTS * simulation.profile().timeout)
-                : 0;
         this.levels = new int[nodes];
-        Arrays.fill(
-                levels,
-                application.managed() || simulation.profile().has(Fault.LATEST_LEVEL)
-                        ? FeatureLevel.LATEST
-                        : FeatureLevel.BASE);
+        Arrays.fill(levels, FeatureLevel.LATEST);
         this.pickedBy = new long[nodes];
         Arrays.fill(pickedBy, -1);
     }
@@ -100,20 +79,9 @@ final class RollingUpgrades {
         if (active && pickedBy[node.number()] != process) {
             pickedBy[node.number()] = process;
             boolean planned = simulation.profile().has(Fault.PLANNED_WORK);
-            levels[node.number()] =
-                    calm || !mixesLevels || random.chance(UPGRADED) ? FeatureLevel.LATEST : FeatureLevel.BASE;
-            if (planned && !calm) {
-                // The first restart upgrades a node, from a level that has all that the application uses.
-                int old = simulation.managed() ? FeatureLevel.PENDING_WORK : FeatureLevel.BASE;
-                levels[node.number()] = process > 1
-                                || latestOnly
-                                || node.group().hasRows()
-                                || node.group().hasFeed()
-                        ? FeatureLevel.LATEST
-                        : old;
-            } else if (!calm && engine.now() < describedFrom) {
-                levels[node.number()] = FeatureLevel.CHECKED_REPLAY;
-            }
+            // In planned work, the first restart upgrades a node.
+            boolean upgraded = calm || (planned ? process > 1 : random.chance(UPGRADED));
+            levels[node.number()] = upgraded ? FeatureLevel.LATEST : FeatureLevel.FLOOR;
             releases[node.number()] = calm || planned || lastRelease == 0 || random.chance(LAST_RELEASE)
                     ? lastRelease
                     : random.nextInt(lastRelease);

@@ -1,9 +1,7 @@
 package io.murmuration.testkit.sim.random;
 
 import io.murmuration.actor.driver.EffectRunner;
-import io.murmuration.core.apply.Machine;
 import io.murmuration.core.election.ElectionSettings;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.availability.SteadyRun;
@@ -134,24 +132,16 @@ public final class RunningGroup extends EngineGroup implements LeadershipChecker
 
     @Override
     public boolean mayFailToFold(SimNode node) {
-        Machine<?> machine = node.machine();
-        boolean withoutDryRuns = machine != null && machine.members().featureLevel() < FeatureLevel.MANAGED_STATE;
         boolean foldsAlike = group().hasSameFolds()
                 && machine(node).options().version()
                         == group().lastRelease().options().version();
         return (isOutdated(node) && !foldsAlike)
-                || (group().rejectsOnException()
-                        && (withoutDryRuns || observer().hasForked()));
+                || (group().rejectsOnException() && observer().hasForked());
     }
 
     @Override
     public boolean isOutdated(SimNode node) {
         return simulation.upgrades().isOutdated(node);
-    }
-
-    @Override
-    public void acts() {
-        simulation.acts();
     }
 
     @Override
@@ -194,11 +184,6 @@ public final class RunningGroup extends EngineGroup implements LeadershipChecker
     @Override
     public void later(long nanos, String what, Runnable act) {
         engine.later(nanos, what, act);
-    }
-
-    /** Whether commands must wait for the latest level. Until then, a fold that throws would stop the group. */
-    boolean awaitsDryRuns() {
-        return group().needsLatestLevel() && !invariants.managed().isActive();
     }
 
     /** The mean time between the calls of one of so many callers. */

@@ -118,9 +118,7 @@ public final class SimClients implements CallLog {
 
     private void lastCommand(SimNode node) {
         Command<?> command = next(0);
-        // A member that lost its disk early may block the feature level that keys need.
-        String key = group.checker().managed().isActive() ? keyOf(command) : null;
-        call(0, node, command, key, false, callTimeout);
+        call(0, node, command, keyOf(command), false, callTimeout);
     }
 
     @Override
@@ -159,7 +157,7 @@ public final class SimClients implements CallLog {
                 random.chance(group.exempts(node, read) ? 1 : 0.1) ? random.around(callTimeout / 50) + 1 : callTimeout;
         if (!node.up()) {
             next(caller, 50 * FaultProfile.MILLI);
-        } else if (read || group.awaitsDryRuns()) {
+        } else if (read) {
             Query<?> query = application.workload().query(random, caller % requestedCount);
             call(caller, node, null, null, local && query == null, timeout);
             // A query is a linearizable read, to whose state the query's function is applied.
@@ -203,7 +201,7 @@ public final class SimClients implements CallLog {
         SimNode node = random.pick(group.nodes());
         if (node.up() && !group.idle()) {
             int caller = count + arrivals++;
-            Command<?> command = random.chance(0.2) || group.awaitsDryRuns() ? null : next(caller);
+            Command<?> command = random.chance(0.2) ? null : next(caller);
             call(caller, node, command, command == null ? null : keyOf(command), false, timeout);
         }
     }

@@ -44,7 +44,6 @@ public final class Simulation implements Deployment {
     private final SimProjections projections;
     private final SimHolds holds;
     private final ManagedTally tally = new ManagedTally();
-    private final boolean managed;
 
     /** The leaders' requests to append ticks and completions, while they are held back. */
     private final List<Runnable> heldAppends = new ArrayList<>();
@@ -71,16 +70,14 @@ public final class Simulation implements Deployment {
                 wanted, timeout, profile.faults.isEmpty() || load != null, SimRandom.named(seed, "groups"));
         profile.faults.addAll(leadership.faults);
         profile.drawForGroups(named, groupProfile.count == 1);
-        if (application.managed()) {
-            profile.drawHolds();
-        }
+        profile.drawHolds();
         this.engine = new SimEngine(
                 seed, profile, new SimEngine.Layout(nodes, groupProfile.count, groupProfile.tick), trace, this::kill);
         this.steady = SteadyRun.of(engine, this, nodes);
         this.tables =
                 new TableProfile(Objects.requireNonNull(named.machine().initial()), seed, profile.has(Fault.DISTANCE));
-        this.managed = application.managed();
-        this.upgrades = new RollingUpgrades(this, named, application, engine.random("upgrades"));
+
+        this.upgrades = new RollingUpgrades(this, named, engine.random("upgrades"));
         this.receivers = new EffectReceivers(this, application.handlers(), engine.random("receivers"));
         this.injector = new FaultInjector(
                 this, profile, engine.random("faults"), new NodeDownHints(this, allowed, engine.random("hints")));
@@ -117,7 +114,9 @@ public final class Simulation implements Deployment {
             startLater(node, drifts.around(profile.timeout));
         }
         group().codec().weigh(profile.weight);
-        group().codec().simulate(steady == null && profile.has(Fault.UPGRADE), profile.has(Fault.MUTABLE_STATE));
+        if (profile.has(Fault.MUTABLE_STATE)) {
+            group().codec().pauseForSnapshots();
+        }
         groups.get(0).clients().begin();
         injector.begin();
         groups.get(0).operators().begin();
@@ -149,15 +148,6 @@ public final class Simulation implements Deployment {
         incident = true;
         receivers.beginIncident();
         OperatorIncident.run(this, engine.random("incident"));
-    }
-
-    /** A fold has scheduled a timer or emitted an effect. */
-    void acts() {
-        if (!managed && !incident) {
-            engine.checked(() -> {
-                throw new SimApplication.UsesTimers();
-            });
-        }
     }
 
     /** Delays the entries that leaders append for timers and effects, so that the replicas of a busy group converge. */
@@ -327,11 +317,6 @@ public final class Simulation implements Deployment {
 
     public ManagedTally tally() {
         return tally;
-    }
-
-    /** Whether the application uses timers, effects, keys or another feature of the latest level. */
-    boolean managed() {
-        return managed;
     }
 
     /** Returns the number of faults injected, excluding lost and delayed messages. */

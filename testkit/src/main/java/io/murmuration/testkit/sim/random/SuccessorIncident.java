@@ -72,9 +72,7 @@ abstract class SuccessorIncident extends OperatorIncident {
         await(this::isHealthy, "the group is not healthy after a restart");
         voters.forEach(checker::requireComplete);
         simulation.projections().demand();
-        if (simulation.managed()) {
-            new IdleGroupChecker(simulation, group, voters).demand();
-        }
+        new IdleGroupChecker(simulation, group, voters).demand();
     }
 
     private void admit(SimNode node) {

@@ -8,8 +8,6 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.Rows;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.Table;
-import io.murmuration.machine.internal.EntityRows;
-import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.sim.Workload;
@@ -23,8 +21,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Defines the built-in machine that only logged results can replicate. From that feature level on, no fold gives the
- * same result twice, each release has other folds, and some throw. Below it, they are deterministic.
+ * Defines the built-in machine that only logged results can replicate. No fold gives the same result twice, each
+ * release has other folds, and some throw.
  */
 public final class Dice implements Workload, Redeployment.OfService {
     private static final Table<Mark> MARKS = Table.of("marks", Mark.class);
@@ -87,16 +85,11 @@ public final class Dice implements Workload, Redeployment.OfService {
         return Entities.startingFrom(new Cup(0, 0), ToCup.class, ToCup::cup)
                 .table(MARKS)
                 .index(FACE)
-                .onRows(
-                        Roll.class,
-                        (cup, rows, roll, meta) -> isLogged(rows, roll.fails())
-                                ? roll(cup, rows, roll, entropy, 7 + number)
-                                : roll(cup, rows, roll, new SimRandom(31 * cup.sum() + meta.index()), 6))
-                .onRows(
-                        Upgrade.class,
-                        (cup, rows, upgrade, meta) -> Applied.of(new Cup(
-                                cup.sum() + (isLogged(rows, number < FIRST_CORRECT) ? entropy.nextInt() : 1),
-                                cup.bytes())))
+                .onRows(Roll.class, (cup, rows, roll, meta) -> roll(cup, rows, roll, 7 + number))
+                .onRows(Upgrade.class, (cup, rows, upgrade, meta) -> {
+                    failIf(number < FIRST_CORRECT);
+                    return Applied.of(new Cup(cup.sum() + entropy.nextInt(), cup.bytes()));
+                })
                 .answering(Show.class, Show::cup, (cup, show) -> cup)
                 .emitting(Roll.class)
                 .version(
@@ -105,30 +98,28 @@ public final class Dice implements Workload, Redeployment.OfService {
                 .build();
     }
 
-    /** Only then may a fold fail. */
-    private static boolean isLogged(Rows rows, boolean fails) {
-        boolean logged = FoldRules.of(((EntityRows) rows).table()).keepsWork();
-        if (logged && fails) {
+    private static void failIf(boolean fails) {
+        if (fails) {
             throw new IllegalStateException("a planted bug");
         }
-        return logged;
     }
 
-    private Applied<Cup, Long> roll(Cup cup, Rows rows, Roll roll, SimRandom random, int faces) {
-        Cup next = new Cup(faces * cup.sum() + random.nextInt(), bytesAfter(cup.bytes(), random));
-        if (random.chance(0.3)) {
-            rows.put(MARKS, "m" + random.nextInt(3), new Mark(random.nextInt(faces)));
-            rows.delete(MARKS, "m" + random.nextInt(3));
+    private Applied<Cup, Long> roll(Cup cup, Rows rows, Roll roll, int faces) {
+        failIf(roll.fails());
+        Cup next = new Cup(faces * cup.sum() + entropy.nextInt(), bytesAfter(cup.bytes(), entropy));
+        if (entropy.chance(0.3)) {
+            rows.put(MARKS, "m" + entropy.nextInt(3), new Mark(entropy.nextInt(faces)));
+            rows.delete(MARKS, "m" + entropy.nextInt(3));
         }
         Applied<Cup, Long> result = Applied.of(next, next.sum());
-        return switch (random.nextInt(16)) {
+        return switch (entropy.nextInt(16)) {
             case 0 -> Applied.rejected(cup, "The die with " + faces + " faces has left the table.");
             case 1 -> result.delete();
             case 2 -> result.cancel("again");
             case 3, 4 ->
                 result.schedule(
-                        "again", Duration.ofMillis(random.nextInt(400)), new Roll(roll.cup(), random.chance(0.05)));
-            case 5, 6, 7 -> result.emit(roll.cup(), new Roll(cup(random), false));
+                        "again", Duration.ofMillis(entropy.nextInt(400)), new Roll(roll.cup(), entropy.chance(0.05)));
+            case 5, 6, 7 -> result.emit(roll.cup(), new Roll(cup(entropy), false));
             default -> result;
         };
     }

@@ -22,8 +22,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Defines the built-in state machine that uses timers, effects, idempotency keys and the other features of the latest
- * level. Its state is a hash of everything that was folded. A seed chooses its options.
+ * Defines the built-in state machine that uses timers, effects, idempotency keys and machine versions. Its state is a
+ * hash of everything that was folded. A seed chooses its options.
  */
 public final class Jobs {
     private static final int TIMER_KEYS = 6;
@@ -36,7 +36,7 @@ public final class Jobs {
     /** The position of the release that has tightened a timer's command. */
     private static final int STRICT_RELEASE = 2;
 
-    /** What the folds use in place of some keys, from feature level 5 on. */
+    /** What the folds use in place of some keys. */
     private static final Map<String, String> ODD_KEYS = Map.of("t0", "k".repeat(300), "t1", "", "e0", "\ud800");
 
     private static final List<Kind> INTERVENTIONS =
@@ -48,9 +48,7 @@ public final class Jobs {
     private final Duration keyTime;
     private final long keyBytes;
 
-    /**
-     * Whether releases differ in types and wording. Only runs with {@code rejects} are at the latest level throughout.
-     */
+    /** Whether releases differ in types and wording. */
     private final boolean redeploys;
 
     private final boolean givesUp;

@@ -1,6 +1,5 @@
 package io.murmuration.testkit.sim.scenario;
 
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Answer;
 import io.murmuration.machine.Applied;
@@ -21,8 +20,6 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.Table;
 import io.murmuration.machine.internal.Batches;
 import io.murmuration.machine.internal.Cells;
-import io.murmuration.machine.internal.EntityRows;
-import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.machine.spi.EntityState;
@@ -93,8 +90,8 @@ public final class Shelves implements Workload {
     public record Shelf(TreePMap<String, Item> model)
             implements TableProfile.FewEntities, Batches.Small, Redeployment.SameFolds {}
 
-    /** {@code level} is the feature level of its first order, and 0 for the initial clerk. */
-    record Clerk(TreePSet<Long> awaited, boolean surprised, int level) {}
+    /** Only the initial clerk has not {@code ordered}. */
+    record Clerk(TreePSet<Long> awaited, boolean surprised, boolean ordered) {}
 
     record TooHeavy(long ticket) {}
 
@@ -181,9 +178,9 @@ public final class Shelves implements Workload {
     /** The machine of version 0, 1 or 2. */
     private StateMachine<Entities<Shelf>> release(int version, int sizeCount) {
         EntityBuilder<Clerk> clerks = Entities.startingFrom(
-                        new Clerk(TreePSet.empty(), false, 0), Order.class, Order::clerk)
+                        new Clerk(TreePSet.empty(), false, false), Order.class, Order::clerk)
                 .onRows(Order.class, Shelves::order)
-                .onAnswer(Store.class, this::stored)
+                .onAnswer(Store.class, Shelves::stored)
                 .pagingRows(Busy.class, busy -> BUSY.is(true).limitedTo(2), (page, busy) -> page)
                 .paging(Clerks.class, query -> new KeyRange(query.from(), Optional.empty(), 2), (page, query) -> page);
         EntityBuilder<Shelf> shelves = Entities.startingFrom(new Shelf(TreePMap.empty()), ToShelf.class, ToShelf::shelf)
@@ -249,20 +246,13 @@ public final class Shelves implements Workload {
             rows.put(ITEMS, isRefused(store) ? "" : key, new Item(store.weight()));
             model = model.plus(key, new Item(store.weight()));
         }
-        if (store.weight() == KEPT_WEIGHT && levelOf(rows) >= FeatureLevel.LOGGED_RESULTS) {
+        if (store.weight() == KEPT_WEIGHT) {
             rows.keepOnRejection();
             return Applied.rejectedWith(new Shelf(model), new TooHeavy(store.ticket()));
         }
         return store.weight() > WEIGHT_MAX
                 ? Applied.rejectedWith(shelf, new TooHeavy(store.ticket()))
                 : Applied.of(new Shelf(model), store.ticket());
-    }
-
-    /** What the model may expect depends on the level, which an application's fold does not see. */
-    private static int levelOf(Rows rows) {
-        return FoldRules.of(((EntityRows) rows).table()).keepsWork()
-                ? FeatureLevel.LOGGED_RESULTS
-                : FeatureLevel.CHECKED_REPLAY;
     }
 
     private static boolean isRefused(Store store) {
@@ -279,8 +269,7 @@ public final class Shelves implements Workload {
         TreePMap<String, Item> model = shelf.model().minusAll(taken);
         long indexed =
                 model.values().stream().filter(item -> item.weight() != 0).count();
-        if (levelOf(rows) >= FeatureLevel.LOGGED_RESULTS
-                && !rows.count(WEIGHT.all(), 2).equals(new RowCount(Math.min(indexed, 2), indexed <= 2))) {
+        if (!rows.count(WEIGHT.all(), 2).equals(new RowCount(Math.min(indexed, 2), indexed <= 2))) {
             model = model.plus("miscounted", new Item(0)); // An exception would only reject the command.
         }
         return Applied.of(new Shelf(model), heaviest.values());
@@ -294,29 +283,28 @@ public final class Shelves implements Workload {
 
     private static Applied<Clerk, Void> order(Clerk clerk, Rows rows, Order order, Meta meta) {
         Store store = order.store();
-        int level = clerk.level() == 0 ? levelOf(rows) : clerk.level();
-        Applied<Clerk, Void> result = Applied.of(
-                        new Clerk(clerk.awaited().plus(meta.index()), clerk.surprised(), level))
+
+        Applied<Clerk, Void> result = Applied.of(new Clerk(clerk.awaited().plus(meta.index()), clerk.surprised(), true))
                 .request(order.clerk(), new Store(store.shelf(), store.items(), store.weight(), meta.index()));
-        return clerk.level() >= FeatureLevel.LOGGED_RESULTS && store.weight() % 3 == 0 ? result.delete() : result;
+        return clerk.ordered() && store.weight() % 3 == 0 ? result.delete() : result;
     }
 
-    private Applied<Clerk, Void> stored(Clerk clerk, Rows rows, Store store, Answer<Long> answer, Meta meta) {
-        if (clerk.level() == 0) { // a deleted clerk sometimes asks once more
+    private static Applied<Clerk, Void> stored(Clerk clerk, Rows rows, Store store, Answer<Long> answer, Meta meta) {
+        if (!clerk.ordered()) { // a deleted clerk sometimes asks once more
             return store.weight() > 0
                     ? Applied.of(clerk)
                             .request(store.shelf(), new Store(store.shelf(), store.items(), 0, store.ticket()))
                     : Applied.of(clerk);
         }
         boolean right = clerk.awaited().contains(store.ticket())
-                && (answer.outcome() == Answer.Outcome.UNKNOWN || isExpected(answer, store, clerk));
-        return Applied.of(new Clerk(clerk.awaited().minus(store.ticket()), clerk.surprised() || !right, clerk.level()));
+                && (answer.outcome() == Answer.Outcome.UNKNOWN || isExpected(answer, store));
+        return Applied.of(new Clerk(clerk.awaited().minus(store.ticket()), clerk.surprised() || !right, true));
     }
 
-    private boolean isExpected(Answer<Long> answer, Store store, Clerk clerk) {
+    private static boolean isExpected(Answer<Long> answer, Store store) {
         if (isRefused(store)) {
-            // Another shard may have a lower level.
-            return !answer.accepted() && (answer.refused() || sharded || clerk.level() < FeatureLevel.LOGGED_RESULTS);
+
+            return !answer.accepted() && answer.refused();
         }
         Answer<Long> expected = store.weight() > WEIGHT_MAX
                 ? new Answer<>(Answer.Outcome.REJECTED, null, new TooHeavy(store.ticket()))

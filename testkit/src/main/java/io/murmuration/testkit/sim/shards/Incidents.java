@@ -1,7 +1,6 @@
 package io.murmuration.testkit.sim.shards;
 
 import io.murmuration.Replica;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.sharding.ShardAdmin;
@@ -32,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Incidents {
     private static final int MAP = PlacementMap.PLACEMENT;
-    private static final List<Fault> REWRITES =
-            List.of(Fault.LOST_MAJORITY, Fault.RESTORE_FROM_COPY, Fault.RESTORE_BACKUP);
-
     private final ServiceSimulation simulation;
     private final SimEngine engine;
     private final Operator operator;
@@ -65,7 +61,7 @@ final class Incidents {
     }
 
     void begin(Fault kind) {
-        if (!isCreated() || (REWRITES.contains(kind) && !isUpgraded())) {
+        if (!isCreated()) {
             return;
         }
         int shard = random.nextInt(mapIsBusy ? 0 : MAP, simulation.service().shards());
@@ -96,13 +92,6 @@ final class Incidents {
                 .flatMap(process -> process.host.nodes().stream())
                 .forEach(node ->
                         node.configure(new SimNode.Startup(node.startup().initialMembers(), false, "")));
-    }
-
-    /** Below the latest level, two histories of a shard can give their sent commands the same numbers. */
-    private boolean isUpgraded() {
-        return groups().boxed()
-                .flatMap(shard -> operator.holders(shard).stream().map(process -> process.node(shard)))
-                .allMatch(node -> Operator.journal(node).members().featureLevel() == FeatureLevel.LATEST);
     }
 
     private IntStream groups() {

@@ -8,7 +8,6 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.testkit.sim.Call;
-import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.availability.SteadyRun;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Invariant;
@@ -176,10 +175,8 @@ final class ServiceClients {
                         asked.shard(),
                         asked.command(),
                         asked.caller());
-        // A shard refuses callers until its upgrade, and a steady run tolerates no refusal.
-        boolean upgrades = simulation.profile().has(Fault.UPGRADE);
-        if (sent.caller() == null && (!upgrades || simulation.steady() == null)) {
-            sent = sent.sometimesAuthenticated(upgrades ? 16 : 2);
+        if (sent.caller() == null) {
+            sent = sent.sometimesAuthenticated();
         }
         request.asked = sent;
         await(

@@ -1,7 +1,6 @@
 package io.murmuration.testkit.sim.shards;
 
 import io.murmuration.actor.status.ReadyRule;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.sharding.LocalShards;
 import io.murmuration.sharding.ShardAdmin;
 import io.murmuration.testkit.sim.availability.Deployment;
@@ -29,7 +28,7 @@ record ServiceDeployment(ServiceSimulation simulation, Operator operator) implem
 
     @Override
     public void start(int host) {
-        process(host).featureLevel = FeatureLevel.LATEST;
+        process(host).upgraded = true;
         operator.start(process(host));
     }
 

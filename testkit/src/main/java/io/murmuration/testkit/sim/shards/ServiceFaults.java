@@ -1,6 +1,5 @@
 package io.murmuration.testkit.sim.shards;
 
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -70,14 +69,9 @@ final class ServiceFaults {
             operator.startLater(process, random.around(initial.contains(process.name()) ? timeout : 30 * timeout));
         }
         if (simulation.profile().has(Fault.UPGRADE)) {
-            boolean foldsFirst = simulation.groups().get(1).group().hasSameFolds()
-                    && engine.random("first level").chance(0.7);
             for (SimProcess process : simulation.nodes()) {
-                boolean planned = simulation.profile().has(Fault.PLANNED_WORK);
-                process.featureLevel = foldsFirst
-                        ? FeatureLevel.CHECKED_REPLAY
-                        : planned ? FeatureLevel.PENDING_WORK : FeatureLevel.MANAGED_STATE;
-                if (!planned) {
+                process.upgraded = false;
+                if (!simulation.profile().has(Fault.PLANNED_WORK)) {
                     engine.later(random.between(4 * timeout, 30 * timeout), "", () -> upgrade(process));
                 }
             }
@@ -87,10 +81,10 @@ final class ServiceFaults {
     }
 
     private void upgrade(SimProcess process) {
-        if (process.featureLevel < FeatureLevel.LATEST) {
+        if (!process.upgraded) {
             operator.note("upgrades " + process.name());
             operator.restart(process);
-            process.featureLevel = FeatureLevel.LATEST;
+            process.upgraded = true;
         }
     }
 

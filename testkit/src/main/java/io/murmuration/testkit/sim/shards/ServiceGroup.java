@@ -7,6 +7,7 @@ import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -85,7 +86,7 @@ final class ServiceGroup extends EngineGroup {
 
     @Override
     public int featureLevel(SimNode node) {
-        return simulation.processOf(node).featureLevel;
+        return simulation.processOf(node).upgraded ? FeatureLevel.LATEST : FeatureLevel.FLOOR;
     }
 
     @Override

@@ -24,7 +24,6 @@ import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.model.SimCodec;
 import io.murmuration.testkit.sim.model.SimGroup;
-import io.murmuration.testkit.sim.model.Workloads;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.node.Trace;
@@ -88,10 +87,6 @@ public final class ServiceSimulation {
         SteadyLoad load = SteadyLoad.draw(run.faults(), run.nodes(), timeout.toNanos(), run.seed());
         allowed.addAll(load == null ? run.faults() : load.variants());
         allowed.remove(Fault.FEW_SESSIONS);
-        if (load != null && Workloads.authenticates(run.workload())) {
-            // A shard refuses callers until its upgrade, and a steady run tolerates no refusal.
-            allowed.remove(Fault.UPGRADE);
-        }
         this.profile = new FaultProfile(allowed, run.nodes(), timeout.toNanos(), run.seed(), load);
         List<String> names = new ArrayList<>();
         IntStream.rangeClosed(1, run.nodes()).forEach(number -> names.add("n" + number));

@@ -1,7 +1,6 @@
 package io.murmuration.testkit.sim.shards;
 
 import io.murmuration.actor.wait.WaitBudget;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.node.ClusterView;
 import io.murmuration.sharding.node.NodeContext;
@@ -38,8 +37,8 @@ final class SimProcess implements ClusterView {
     /** It does not restart by itself before this time. */
     long downUntil;
 
-    /** The highest feature level of its release. It changes only while the process is down. */
-    int featureLevel = FeatureLevel.LATEST;
+    /** Until then it allows no feature level above the floor. It changes only while the process is down. */
+    boolean upgraded = true;
 
     /** The release that a scenario has deployed, in place of the run's. */
     @Nullable

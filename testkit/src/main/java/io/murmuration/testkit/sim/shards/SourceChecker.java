@@ -3,7 +3,6 @@ package io.murmuration.testkit.sim.shards;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.OmittedCommand;
@@ -37,26 +36,21 @@ final class SourceChecker {
     private final Set<Arrival> arrivals = new HashSet<>();
     private final Set<UUID> arrivedEffects = new HashSet<>();
 
-    /** By group, the term that has activated the feature level. Its leader may have queued entries before that. */
-    private final Map<UUID, Long> activations = new HashMap<>();
-
     void leads(SimNode node, EntryId last) {
         starts.putIfAbsent(Objects.requireNonNull(node.groupId()), new Start(node.place(), last.index()));
     }
 
     void committed(SimNode node, Entry entry, boolean forked) {
         UUID group = Objects.requireNonNull(node.groupId());
-        boolean required = !forked && entry.term() > activations.getOrDefault(group, Long.MAX_VALUE);
+
         Payload payload = entry.payload() instanceof Payload.Aborted aborted
                 ? aborted.original()
                 : entry.payload().unevaluated();
-        if (payload instanceof Payload.MembersSet set && set.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS) {
-            activations.putIfAbsent(group, entry.term());
-        } else if (payload instanceof Payload.EffectCompleted completed) {
+        if (payload instanceof Payload.EffectCompleted completed) {
             Source.Dependency receiver = completed.receiver();
             require(
                     receiver == null
-                            ? !required || !arrivedEffects.contains(completed.id())
+                            ? forked || !arrivedEffects.contains(completed.id())
                             : arrivals.contains(new Arrival(completed.id(), receiver)),
                     node,
                     entry,
@@ -70,7 +64,7 @@ final class SourceChecker {
             Object command = node.group().codec().decode(logged);
             if (command instanceof Relayed<?> envelope && envelope.command() instanceof Parcel parcel) {
                 Sending sending = parcel.sending();
-                require(source == null ? !required : names(source, sending), node, entry, source);
+                require(source == null ? forked : names(source, sending), node, entry, source);
                 if (!(entry.payload() instanceof Payload.Aborted)) {
                     arrivals.add(new Arrival(sending.effect(), new Source.Dependency(group, entry.index())));
                     arrivedEffects.add(sending.effect());

@@ -58,9 +58,9 @@ final class TracedService {
             this(id, shard, command, null);
         }
 
-        /** Gives one in so many commands an authenticated caller. */
-        Asked sometimesAuthenticated(int oneIn) {
-            return new Asked(id, shard, command, Math.floorMod(id, oneIn) == 1 ? MADE_UP + id : null);
+        /** Gives every other command an authenticated caller. */
+        Asked sometimesAuthenticated() {
+            return new Asked(id, shard, command, Math.floorMod(id, 2) == 1 ? MADE_UP + id : null);
         }
 
         Command<Answer> fromCaller() {

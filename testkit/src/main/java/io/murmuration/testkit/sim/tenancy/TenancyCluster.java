@@ -82,7 +82,7 @@ final class TenancyCluster extends ApplicationCluster<ApplicationGroup> {
         return tables;
     }
 
-    /** Starts all nodes, and lets the groups activate their feature level. */
+    /** Starts all nodes, and lets the groups activate the floor. */
     void begin() {
         nodes().forEach(this::start);
         awaitRecovery();

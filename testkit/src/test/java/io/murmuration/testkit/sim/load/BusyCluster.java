@@ -8,7 +8,6 @@ import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.apply.FoldMonitor;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.ClientRpc;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.ActorKind;
@@ -312,11 +311,6 @@ final class BusyCluster implements Environment, SimObserver {
     @Override
     public void complete(SimNode node, Runnable completion) {
         inActor(node, ActorKind.CALLER, 0, completion);
-    }
-
-    @Override
-    public int featureLevel(SimNode node) {
-        return FeatureLevel.LATEST;
     }
 
     @Override

@@ -78,7 +78,7 @@ final class FullVolumeTest {
         this.seed = seed;
         SimGroup named = SimGroup.of(List.of("n1", "n2", "n3"), machine, Duration.ofNanos(T), List.of());
         SimApplication application =
-                new SimApplication((random, caller) -> next, (random, command) -> "key" + keys++, Map.of(), true);
+                new SimApplication((random, caller) -> next, (random, command) -> "key" + keys++, Map.of());
         simulation = new Simulation(named, 1, Set.of(), 1, application, seed, new Trace(null));
         group = simulation.groups().get(0);
         if (seed % 2 == 1) {

@@ -6,14 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.NotAppliedException;
 import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.profile.SimRandom;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class OverloadPeriodTest {
     @Test
     void groupServesOnlySomeCallsOfThePeriodAndAllAfterIt() {
-        ScriptedRun run = new ScriptedRun(Duration.ofNanos(T), true, "n1", "n2", "n3");
+        ScriptedRun run = new ScriptedRun("n1", "n2", "n3");
         List<SimCall> calls = run.group.clients().history();
 
         OverloadPeriod.schedule(run.group, 12 * T, new SimRandom(1));

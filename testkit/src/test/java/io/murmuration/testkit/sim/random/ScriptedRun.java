@@ -17,13 +17,12 @@ final class ScriptedRun {
     final RunningGroup group;
 
     ScriptedRun(String... nodes) {
-        this(Duration.ofNanos(T), false, nodes);
+        this(Duration.ofNanos(T), nodes);
     }
 
-    /** @param managed whether the group runs at the latest feature level, with the checks of timers and keys */
-    ScriptedRun(Duration timeout, boolean managed, String... nodes) {
+    ScriptedRun(Duration timeout, String... nodes) {
         SimGroup named = SimGroup.of(List.of(nodes), Registers.machine(), timeout, List.of());
-        SimApplication application = new SimApplication(Registers::next, null, Map.of(), managed);
+        SimApplication application = new SimApplication(Registers::next, null, Map.of());
         simulation = new Simulation(named, 1, Set.of(), 1, application, 1, new Trace(null));
         group = simulation.groups().get(0);
         group.nodes().forEach(node -> node.host().start());

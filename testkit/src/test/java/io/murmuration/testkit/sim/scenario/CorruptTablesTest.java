@@ -9,7 +9,6 @@ import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.client.HashCollector;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.SnapshotRpc;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.Applied;
@@ -286,11 +285,6 @@ final class CorruptTablesTest {
             NodeLimits wide = NodeLimits.WIDE;
             return new NodeLimits(
                     wide.gatewayBytesMax(), wide.logBytesMax(), 1 << 20, wide.chunkBytes(), wide.machine());
-        }
-
-        @Override
-        public int featureLevel(SimNode node) {
-            return FeatureLevel.LATEST;
         }
 
         @Override

@@ -2,7 +2,6 @@ package io.murmuration.testkit.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.testkit.sim.check.InvariantChecker;
 import io.murmuration.testkit.sim.check.QuiescenceChecker;
 import io.murmuration.testkit.sim.check.RaftChecker;
@@ -119,10 +118,5 @@ class LoadedGroup extends EngineGroup {
     @Override
     public long heapBytesMax() {
         return 1L << 40;
-    }
-
-    @Override
-    public int featureLevel(SimNode node) {
-        return FeatureLevel.LATEST;
     }
 }

@@ -13,7 +13,6 @@ import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.PartNames;
 import io.murmuration.core.model.ReleaseFit;
@@ -362,11 +361,6 @@ final class MixedReleases extends EngineGroup {
     @Override
     public NodeLimits limits() {
         return NodeLimits.WIDE;
-    }
-
-    @Override
-    public int featureLevel(SimNode node) {
-        return FeatureLevel.LATEST;
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.murmuration.testkit.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.apply.ReplayOverride;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
@@ -18,7 +17,7 @@ final class PlainFoldsTest {
     private static final StateMachine<?> WITH_FEE = charging(10);
     private static final StateMachine<?> RETYPED = charging(10);
 
-    private final PlainShards nodes = new PlainShards(FeatureLevel.LATEST, FREE, WITH_FEE, RETYPED);
+    private final PlainShards nodes = new PlainShards(FREE, WITH_FEE, RETYPED);
     private final PlainShards.Shard group = nodes.first;
     private final SimNode changed = group.node("n1");
 
@@ -128,15 +127,6 @@ final class PlainFoldsTest {
                 .as("of the outcomes and the state, to two members")
                 .isEqualTo(4);
         assertThat(group.reporting()).isEmpty();
-    }
-
-    @Test
-    void anEarlierLevelComparesOnlyAtItsFixedIndices() {
-        PlainShards earlier = new PlainShards(FeatureLevel.CHECKED_REPLAY, FREE);
-        earlier.first.ask(new Refund());
-        earlier.pass(5_000);
-
-        assertThat(earlier.first.hashesSent).isZero();
     }
 
     @Test

@@ -45,11 +45,10 @@ final class PlainShards {
             });
     private final Map<Integer, StateMachine<?>> deployed = new HashMap<>();
     private final Map<Integer, ReplayMismatches> mismatches = new HashMap<>();
-    private final int featureLevel;
 
     /** Starts the first release on all nodes. */
-    PlainShards(int featureLevel, StateMachine<?>... releases) {
-        this.featureLevel = featureLevel;
+    PlainShards(StateMachine<?>... releases) {
+
         first = new Shard(0, List.of(releases));
         second = new Shard(1, List.of(releases));
         engine.calm();
@@ -153,11 +152,6 @@ final class PlainShards {
             NodeLimits wide = NodeLimits.WIDE;
             return new NodeLimits(
                     wide.gatewayBytesMax(), wide.logBytesMax(), 1 << 20, wide.chunkBytes(), wide.machine());
-        }
-
-        @Override
-        public int featureLevel(SimNode node) {
-            return featureLevel;
         }
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
@@ -182,11 +181,6 @@ final class RedeployedGroup extends EngineGroup {
     @Override
     public NodeLimits limits() {
         return NodeLimits.WIDE;
-    }
-
-    @Override
-    public int featureLevel(SimNode node) {
-        return FeatureLevel.LATEST;
     }
 
     @Override

@@ -2,9 +2,7 @@ package io.murmuration.testkit.sim.shards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.NotAppliedException;
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.request.SourcedCommand;
@@ -37,7 +35,7 @@ final class SourcesTest {
 
     @Test
     void eachEntryNamesItsCauseAlsoWhenARestoredShardSendsADuplicate() {
-        start(FeatureLevel.LOGGED_RESULTS);
+        start();
         UUID pause = new UUID(1, 1);
         var paused = first.service().admin().pauseDeliveries(pause, LONG, LONG);
         pass(2);
@@ -66,37 +64,9 @@ final class SourcesTest {
         assertCreditedOnce();
     }
 
-    @Test
-    void aLowerLevelAppliesTheCommandsWithoutTheirSources() {
-        start(FeatureLevel.CHECKED_REPLAY);
-        assertThat(transfer(null)).isCompleted();
-
-        assertCreditedOnce();
-        assertThat(sources(0)).isEmpty();
-        assertThat(sources(1)).isEmpty();
-    }
-
-    @Test
-    void aLowerLevelRefusesACommandInsteadOfDroppingItsCaller() {
-        start(FeatureLevel.CHECKED_REPLAY);
-        assertThat(transfer("ann"))
-                .failsWithin(Duration.ZERO)
-                .withThrowableThat()
-                .havingCause()
-                .isInstanceOf(NotAppliedException.Unsupported.class)
-                .withMessageContaining("needs feature level 7");
-
-        simulation.nodes().forEach(operator::restart);
-        simulation.nodes().forEach(node -> node.featureLevel = FeatureLevel.LOGGED_RESULTS);
-        pass(60);
-        assertThat(transfer("ann")).isCompleted();
-        assertThat(sources(0)).containsValue(ANN);
-        assertCreditedOnce();
-    }
-
-    private void start(int level) {
+    private void start() {
         simulation.engine().calm();
-        simulation.nodes().forEach(node -> node.featureLevel = level);
+
         simulation.nodes().forEach(SimProcess::start);
         pass(30);
     }
