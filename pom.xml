@@ -92,14 +92,14 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <rocksdb.version>11.14.0</rocksdb.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <pekko-persistence-jdbc.version>1.1.1</pekko-persistence-jdbc.version>
     <duckdb.version>2.0.1.0</duckdb.version>
     <h2.version>2.6.260</h2.version>
     <kafka.version>4.4.0</kafka.version>
     <postgresql.version>42.7.15</postgresql.version>
     <hikari.version>7.1.0</hikari.version>
-    <nimbus.version>10.11.2</nimbus.version>
+    <nimbus.version>11.0</nimbus.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <xchart.version>4.0.4</xchart.version>
@@ -119,13 +119,13 @@
     <!-- The starter is compiled against the first, and tested with both. -->
     <jakarta-servlet.version>6.0.0</jakarta-servlet.version>
     <mockito.version>5.25.0</mockito.version>
-    <jakarta-validation.version>3.0.2</jakarta-validation.version>
-    <hibernate-validator.version>8.0.6.Final</hibernate-validator.version>
+    <jakarta-validation.version>3.1.1</jakarta-validation.version>
+    <hibernate-validator.version>9.2.0.Final</hibernate-validator.version>
     <!-- For the projects that the compatibility tests build. -->
     <kotlin.version>2.5.0</kotlin.version>
     <lombok.version>1.18.48</lombok.version>
     <openapi-generator.version>7.27.0</openapi-generator.version>
-    <spring-ai.version>1.1.2</spring-ai.version>
+    <spring-ai.version>1.1.8</spring-ai.version>
     <spring-ai-2.version>2.1.1</spring-ai-2.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
