@@ -72,15 +72,13 @@
     <scala.binary.version>2.13</scala.binary.version>
     <!-- The newest version that a dependency requires (jackson-module-scala). -->
     <scala.version>2.13.18</scala.version>
+    <!-- PekkoVersion and JacksonVersion refuse older versions than these. -->
     <pekko.version>1.7.1</pekko.version>
-    <!-- ".ci/run pekko" runs the tests with the tag "pekko-internals" on these versions too. PekkoVersion lists all. -->
-    <pekko.oldest.version>1.2.1</pekko.oldest.version>
-    <pekko.newest.version>1.7.1</pekko.newest.version>
-    <!-- The newest test kits that every repository has. Only tests use them. -->
+    <jackson.version>2.23.1</jackson.version>
+    <!-- The newest test kits that every repository has. Only tests use them, and murmuration-bom does not name this version. -->
     <pekko-testkit.version>1.7.0</pekko-testkit.version>
     <pekko-management.version>1.2.1</pekko-management.version>
     <pekko-http.version>1.3.0</pekko-http.version>
-    <jackson.version>2.23.1</jackson.version>
     <!-- The version that Pekko's Artery depends on. -->
     <agrona.version>1.22.0</agrona.version>
     <lz4.version>1.17.1</lz4.version>
@@ -116,7 +114,7 @@
     <selenium.version>4.55.0</selenium.version>
     <jimfs.version>1.3.2</jimfs.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <!-- The starter is compiled against the first, and tested with both. -->
+    <!-- The version of spring-boot.version. -->
     <jakarta-servlet.version>6.0.0</jakarta-servlet.version>
     <mockito.version>5.25.0</mockito.version>
     <jakarta-validation.version>3.1.1</jakarta-validation.version>
@@ -127,6 +125,7 @@
     <openapi-generator.version>7.27.0</openapi-generator.version>
     <spring-ai.version>1.1.8</spring-ai.version>
     <spring-ai-2.version>2.1.1</spring-ai-2.version>
+    <!-- The starter is compiled against the first, and tested with both. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <!-- The version of spring-boot.version. -->
@@ -1087,7 +1086,6 @@
       <id>extended</id>
       <properties>
         <test.tags>extended &amp; !slow</test.tags>
-        <javadoc.phase>package</javadoc.phase>
         <staging.phase>pre-integration-test</staging.phase>
       </properties>
     </profile>
@@ -1096,6 +1094,7 @@
       <id>slow</id>
       <properties>
         <test.tags>slow</test.tags>
+        <javadoc.phase>package</javadoc.phase>
         <staging.phase>pre-integration-test</staging.phase>
         <!-- The seed search takes about 25 minutes on two slow cores. -->
         <test.unit.seconds>4800</test.unit.seconds>

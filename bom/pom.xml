@@ -88,18 +88,6 @@
         <artifactId>scala-library</artifactId>
         <version>${scala.version}</version>
       </dependency>
-      <!-- An application that declares this module itself would get the old LZ4 library beside its successor. -->
-      <dependency>
-        <groupId>org.apache.pekko</groupId>
-        <artifactId>pekko-serialization-jackson_${scala.binary.version}</artifactId>
-        <version>${pekko.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>org.lz4</groupId>
-            <artifactId>lz4-java</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
       <dependency>
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
@@ -215,6 +203,11 @@
       <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-remote_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-serialization-jackson_${scala.binary.version}</artifactId>
         <version>${pekko.version}</version>
       </dependency>
       <dependency>

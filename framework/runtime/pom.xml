@@ -51,14 +51,8 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-serialization-jackson_${scala.binary.version}</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>org.lz4</groupId>
-          <artifactId>lz4-java</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
-    <!-- The maintained successor of org.lz4:lz4-java (CVE-2025-12183), with the same classes. Pekko 1.4 and later use it too. -->
+    <!-- Pekko's Jackson module compresses with it. Declared here, so that users get the newest version. -->
     <dependency>
       <groupId>at.yawk.lz4</groupId>
       <artifactId>lz4-java</artifactId>

@@ -1,12 +1,11 @@
 package io.murmuration.bootstrap;
 
-import com.fasterxml.jackson.core.Version;
-import com.fasterxml.jackson.core.json.PackageVersion;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
+import io.murmuration.codec.cbor.JacksonVersion;
 import io.murmuration.persistence.pekko.PekkoVersion;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +24,8 @@ final class ClassPathCheck {
             "pekko-serialization-jackson", "pekko.serialization.jackson.jackson-modules",
             "pekko-stream", "pekko.stream.materializer.max-input-buffer-size");
 
-    /** With an older Jackson, Pekko's serializers fail with a NoSuchMethodError. */
-    private static final int JACKSON_MINOR_MIN = 18;
-
-    private static final String JACKSON_REMEDY =
-            "import com.fasterxml.jackson:jackson-bom, 2.19 or newer, in dependencyManagement.";
+    private static final String ALIGN = "To align them, import io.murmuration:murmuration-bom in dependencyManagement,"
+            + " and name no version of them yourself.";
 
     private ClassPathCheck() {}
 
@@ -37,15 +33,11 @@ final class ClassPathCheck {
     static void requireUsable() {
         try {
             PekkoVersion.requireSupported();
+            JacksonVersion.requireSupported();
         } catch (IllegalStateException unsupported) {
             throw new IllegalArgumentException(unsupported.getMessage(), unsupported);
         }
         requireReferenceFiles();
-        Version jackson = PackageVersion.VERSION;
-        if (jackson.getMinorVersion() < JACKSON_MINOR_MIN) {
-            throw new IllegalArgumentException("Jackson " + jackson + " on the class path is too old for Pekko; "
-                    + JACKSON_REMEDY + " With the Spring Boot parent, set the property jackson-bom.version.");
-        }
     }
 
     /** A shaded jar loses all but one {@code reference.conf} unless it appends them. */
@@ -80,10 +72,10 @@ final class ClassPathCheck {
      */
     static String remedyFor(String failure) {
         if (failure.contains("requires Jackson Databind version")) {
-            return ". The Jackson modules on the class path have different versions; " + JACKSON_REMEDY;
+            return ". The Jackson modules on the class path have different versions. " + ALIGN;
         }
         if (failure.contains("depend on older versions of related artifacts")) {
-            return " To align them, import org.apache.pekko:pekko-bom_2.13 in dependencyManagement.";
+            return " " + ALIGN;
         }
         return "";
     }

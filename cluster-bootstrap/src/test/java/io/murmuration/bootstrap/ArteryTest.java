@@ -61,7 +61,6 @@ final class ArteryTest {
     }
 
     @Test
-    @Tag("pekko-internals")
     void arteryRunsOnTheEventLoopsAndOutlastsAFoldThatBlocksThem() {
         List<MurmurationNode> both = start(
                 "-Dmurmuration.loops.loops.parallelism-max=1",

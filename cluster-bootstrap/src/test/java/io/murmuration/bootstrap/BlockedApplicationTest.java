@@ -85,7 +85,6 @@ final class BlockedApplicationTest {
     }
 
     @Test
-    @Tag("pekko-internals")
     void aGroupFormsAndRestartsWhileTheDefaultDispatcherOfAPlainSystemIsBlocked() {
         List<ActorSystem<Void>> systems = startPlain(ConfigFactory.empty());
         // Artery accepts connections on the default dispatcher whatever the configuration, so they are made first.

@@ -52,7 +52,6 @@ final class NodeStopTest {
 
     @Test
     @Tag("extended")
-    @Tag("pekko-internals")
     void stopsAlthoughAProxyNeverClosesItsSide() throws IOException {
         try (LingeringProxy proxy = startPeerBehindProxy()) {
             MurmurationNode node = start("n1,n2");
@@ -101,7 +100,6 @@ final class NodeStopTest {
 
     @Test
     @Tag("extended")
-    @Tag("pekko-internals")
     void stopsAlthoughAFoldAndAnActorNeverReturn() {
         MurmurationNode node = start("n1");
         Replica<Long> bank = node.start(nodes.counter("bank"));

@@ -49,7 +49,6 @@ final class PekkoClusterIT {
     }
 
     @Test
-    @Tag("pekko-internals")
     void aNodeThatQuarantinedTheMajorityFailsAliveItselfAndRecoversByARestart() {
         startGroup();
 

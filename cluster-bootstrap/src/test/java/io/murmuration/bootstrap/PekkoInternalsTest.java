@@ -50,14 +50,12 @@ import scala.Option;
 @Tag("extended")
 @Timeout(120)
 final class PekkoInternalsTest {
-    private static final String REMEDY = "import org.apache.pekko:pekko-bom_2.13";
+    private static final String REMEDY = "import io.murmuration:murmuration-bom";
 
     @Test
-    @Tag("pekko-internals")
     void everyAssumptionHoldsOnThePekkoOfThisBuild(@TempDir Path folder) {
         replicate(folder, 1);
 
-        assertThat(PekkoVersion.current()).isEqualTo(System.getProperty("pekko.version", PekkoVersion.current()));
         assertThat(PekkoAssumption.failures()).isEmpty();
     }
 
@@ -131,7 +129,7 @@ final class PekkoInternalsTest {
     @Test
     void everyEntryPointRefusesPekko2ByName(@TempDir File folder) throws Throwable {
         new ChangedPekko().withVersion("2.0.0").run(() -> {
-            String refusal = "Pekko 2.0.0 is not supported: Murmuration needs Pekko 1.x, 1.2.1 or newer.";
+            String refusal = "Pekko 2.0.0 is not supported: Murmuration needs Pekko 1.x, 1.7.1 or newer.";
             try (LocalNodes nodes = new LocalNodes(folder.toPath())) {
                 var system = nodes.startPlain("n1", ConfigFactory.empty());
 
@@ -150,8 +148,17 @@ final class PekkoInternalsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"2.0.0-M4", "2.0.0-M1+12-0a1b2c3d-SNAPSHOT", "10.1.0", "0.0.0+1-SNAPSHOT"})
-    void refusesAnyVersionOfAnotherMajor(String version) throws Throwable {
+    @ValueSource(
+            strings = {
+                "2.0.0-M4",
+                "2.0.0-M1+12-0a1b2c3d-SNAPSHOT",
+                "10.1.0",
+                "0.0.0+1-SNAPSHOT",
+                "1.2.1",
+                "1.7.0",
+                "1.7.1-M1"
+            })
+    void refusesAnOlderVersionAndAnyOfAnotherMajor(String version) throws Throwable {
         new ChangedPekko()
                 .withVersion(version)
                 .run(() -> assertThatIllegalStateException()
@@ -160,8 +167,8 @@ final class PekkoInternalsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1.2.1, 0", "1.1.5, 1", "1.99.0, 1", "1.2.1-M1, 1", "1.2.1+4-0a1b2c3d-SNAPSHOT, 1"})
-    void warnsOnceOfAnUntestedPekko1(String version, int expected) throws Throwable {
+    @CsvSource({"1.7.1, 0", "1.7.2, 1", "1.10.0, 1", "1.8.0-M1, 1", "1.7.1+4-0a1b2c3d-SNAPSHOT, 1"})
+    void warnsOnceOfANewerPekko1(String version, int expected) throws Throwable {
         List<String> warnings = new ChangedPekko().withVersion(version).run(() -> {
             PekkoVersion.requireSupported();
             PekkoVersion.requireSupported();

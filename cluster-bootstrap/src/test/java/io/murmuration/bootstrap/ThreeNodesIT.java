@@ -48,7 +48,6 @@ final class ThreeNodesIT {
     }
 
     @Test
-    @Tag("pekko-internals")
     void losesNothingAndDoublesNothingWhenTheLeaderIsKilledUnderLoad() throws Exception {
         cluster.run(() -> {
             nodes.all().forEach(node -> load(node, "kill-0"));

@@ -202,8 +202,7 @@ final class RequestBody {
 
     List<String> names(String field) {
         JsonNode value = fields.path(field);
-        List<JsonNode> elements = new ArrayList<>();
-        value.forEach(elements::add); // valueStream needs Jackson 2.19, and a node also starts with 2.18.
+        List<JsonNode> elements = value.valueStream().toList();
         if (!value.isArray() || elements.isEmpty() || !elements.stream().allMatch(RequestBody::isName)) {
             throw wrong(field, "an array of one or more node names");
         }

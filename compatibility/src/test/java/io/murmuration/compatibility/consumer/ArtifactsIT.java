@@ -16,6 +16,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
@@ -28,9 +30,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The deployed artifacts work as the dependencies of a project that does not inherit this build's versions. */
-@Tag("extended")
+@Tag("slow")
 @Tag("parallel")
 final class ArtifactsIT {
     private static final String SUCCESS = "sum = 12";
@@ -67,6 +70,7 @@ final class ArtifactsIT {
 
         assertThat(thirdParty(jars)).isNotEmpty().isSubsetOf(thirdParty(ownClassPath()));
         assertThat(jars).noneMatch(jar -> jar.toString().contains("/org/lz4/"));
+        assertThat(thirdParty(jars)).noneMatch(name -> name.contains("testkit"));
         assertThat(run(program, jars, 0)).contains(SUCCESS);
     }
 
@@ -96,7 +100,7 @@ final class ArtifactsIT {
                         + Project.dependency("com.fasterxml.jackson.core", "jackson-databind", "")
                         + Project.dependency("io.murmuration", "murmuration-cluster-bootstrap", "")
                         + Project.dependency("io.murmuration", "murmuration-testkit", ""),
-                Project.importing("io.murmuration", "murmuration-bom", Project.VERSION));
+                Project.importingMurmuration());
 
         List<Path> jars = project.classPath();
 
@@ -106,12 +110,24 @@ final class ArtifactsIT {
         assertThat(deployed("bom", ".pom")).content().doesNotContain("<parent>", "junit", "${");
     }
 
+    /** This build's own tests may use older test kits, with which a user's ActorSystem would refuse to start. */
+    @Test
+    void theBomGivesPekkosTestKitsTheVersionOfItsOtherModules() throws IOException {
+        Pattern module = Pattern.compile("<artifactId>(pekko-(?!http).*)</artifactId>\\s*<version>(.*)</version>");
+        Map<String, String> versions = module.matcher(Files.readString(deployed("bom", ".pom")))
+                .results()
+                .collect(Collectors.toMap(found -> found.group(1), found -> found.group(2)));
+
+        assertThat(versions).containsKeys("pekko-actor_2.13", "pekko-testkit_2.13", "pekko-actor-testkit-typed_2.13");
+        assertThat(versions.values()).containsOnly(Project.property("pekko.version"));
+    }
+
     @Test
     void theBomKeepsRocksDbBesideALibraryThatBringsAnOlderOne() throws Exception {
         project.writePom(
                 Project.dependency("org.apache.kafka", "kafka-streams", Project.version("4.1.1"))
                         + Project.dependency("io.murmuration", "murmuration-rocksdb", ""),
-                Project.importing("io.murmuration", "murmuration-bom", Project.VERSION));
+                Project.importingMurmuration());
 
         assertThat(thirdParty(project.classPath()))
                 .filteredOn(name -> name.startsWith("rocksdbjni"))
@@ -138,19 +154,28 @@ final class ArtifactsIT {
 
     @ParameterizedTest
     @CsvSource({
-        "com.fasterxml.jackson.core, jackson-databind, 2.19.2, jackson-bom",
-        "com.fasterxml.jackson.core, jackson-core, 2.17.2, jackson-bom",
-        "org.apache.pekko, pekko-serialization-jackson_2.13, 1.2.1, pekko-bom_2.13",
-        "org.apache.pekko, pekko-slf4j_2.13, 1.7.0, pekko-bom_2.13"
+        "com.fasterxml.jackson.core, jackson-databind, 2.19.2",
+        "com.fasterxml.jackson.core, jackson-core, 2.17.2",
+        "org.apache.pekko, pekko-actor_2.13, 1.6.0",
+        "org.apache.pekko, pekko-slf4j_2.13, 1.7.0"
     })
-    @Tag("slow")
-    void namesTheBomThatFixesMixedVersions(String group, String artifact, String version, String bom) throws Exception {
+    void namesTheBomThatFixesAnOlderModule(String group, String artifact, String version) throws Exception {
         project.writePom(
                 Project.murmuration("cluster-bootstrap")
                         + Project.dependency(group, artifact, Project.version(version)),
                 "");
 
-        assertThat(run(NodeProgram.class, project.classPath(), 1)).contains(" cannot ", bom);
+        assertThat(run(NodeProgram.class, project.classPath(), 1)).contains(" cannot ", version, "murmuration-bom");
+    }
+
+    /** SpringBootIT runs the guide's project, which follows that advice. */
+    @ParameterizedTest
+    @ValueSource(classes = {NodeProgram.class, EmbeddedProgram.class})
+    void refusesTheJacksonOfSpringBootsParent(Class<?> program) throws Exception {
+        project.writePom(
+                Project.murmuration("cluster-bootstrap"), Project.springBoot(Project.property("spring-boot.version")));
+
+        assertThat(run(program, project.classPath(), 1)).contains("Murmuration needs Jackson 2.", "murmuration-bom");
     }
 
     @ParameterizedTest

@@ -108,7 +108,7 @@ final class PostgresMoveIT {
                         + Project.dependency("org.springframework.boot", "spring-boot-starter-web", "")
                         + Project.dependency("org.springframework.boot", "spring-boot-starter-jdbc", "")
                         + Project.dependency("org.postgresql", "postgresql", ""),
-                Project.springBoot(Project.property("spring-boot-4.version")));
+                Project.springBoot(Project.property("spring-boot-4.version")) + Project.importingMurmuration());
         project.copy(Path.of("src/test/spring-shop"), "src");
         Files.writeString(
                 project.resolve("src/main/resources/application.yml"),

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * A user's Maven project in a directory outside the checkout. It resolves Murmuration only from the repository that the
- * profile "extended" has deployed to, never from the reactor or from an earlier {@code mvn install}.
+ * profile "extended" or "slow" has deployed to, never from the reactor or from an earlier {@code mvn install}.
  */
 final class Project implements AutoCloseable {
     static final String VERSION = System.getProperty("murmuration.version");
@@ -30,7 +30,7 @@ final class Project implements AutoCloseable {
     private final Path localRepository;
 
     Project(Path temporary) throws IOException {
-        assertThat(STAGING).as("run these tests with -Pextended").isDirectory();
+        assertThat(STAGING).as("run these tests with -Pextended or -Pslow").isDirectory();
         directory = Files.createDirectory(temporary.resolve("project"));
         localRepository = temporary.resolve("repository");
         Path shared = Path.of(System.getProperty("local.repository"));
@@ -88,7 +88,7 @@ final class Project implements AutoCloseable {
         return "<version>" + version + "</version>";
     }
 
-    /** The parent and the plugin that package an executable jar. */
+    /** The parent and the plugin that package an executable jar. That parent manages an older Jackson. */
     static String springBoot(String version) {
         return """
                 <parent>
@@ -99,6 +99,10 @@ final class Project implements AutoCloseable {
                   <groupId>org.springframework.boot</groupId><artifactId>spring-boot-maven-plugin</artifactId>
                 </plugin></plugins></build>
                 """.formatted(version);
+    }
+
+    static String importingMurmuration() {
+        return importing("io.murmuration", "murmuration-bom", VERSION);
     }
 
     static String importing(String group, String bom, String version) {
@@ -151,7 +155,9 @@ final class Project implements AutoCloseable {
 
     /** The jars that Maven resolves for the project. */
     List<Path> classPath() throws Exception {
-        maven("org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath", "-Dmdep.outputFile=classpath");
+        String plugin =
+                "org.apache.maven.plugins:maven-dependency-plugin:" + property("maven-dependency-plugin.version");
+        maven(plugin + ":build-classpath", "-Dmdep.outputFile=classpath");
         return Stream.of(Files.readString(resolve("classpath")).split(File.pathSeparator))
                 .map(Path::of)
                 .toList();

@@ -103,7 +103,7 @@ final class SpringBootIT {
     private void build(String version) throws Exception {
         boot4 = version.startsWith("4.");
         project.writePom(
-                block("xml")
+                block("xml", 1)
                         + (boot4 ? Project.murmuration("http") : "")
                         + Project.dependency(
                                 "org.springframework.ai",
@@ -114,7 +114,7 @@ final class SpringBootIT {
                                 ? Project.dependency(
                                         "org.springframework.boot", "spring-boot-micrometer-tracing-opentelemetry", "")
                                 : ""),
-                Project.springBoot(version));
+                Project.springBoot(version) + block("xml", 0));
         project.copy(SAMPLE.resolve("Counter.java"), "src/main/java/Counter.java");
         project.copy(SAMPLE.resolve("CounterApplication.java"), "src/main/java/CounterApplication.java");
         if (boot4) {
@@ -122,7 +122,7 @@ final class SpringBootIT {
         }
         project.copy(SAMPLE.resolve("CounterTest.java"), "src/test/java/CounterTest.java");
         project.copy(Path.of("src/test/spring-boot"), "src");
-        String yaml = block("yaml");
+        String yaml = block("yaml", 0);
         for (int n = 1; n <= 3; n++) {
             yaml = yaml.replace(":2552" + n + "\n", ":" + ports.get(n + 2) + "\n");
         }
@@ -142,6 +142,7 @@ final class SpringBootIT {
                     .allMatch(name -> name.endsWith("-" + version + ".jar"));
             assertThat(libraries.stream().anyMatch(name -> name.startsWith("jackson-databind-3.")))
                     .isEqualTo(boot4);
+            assertThat(libraries).contains("jackson-databind-" + Project.property("jackson.version") + ".jar");
             Project.assertOnlyTheMaintainedLz4(libraries);
         }
     }
@@ -155,11 +156,14 @@ final class SpringBootIT {
         }
     }
 
-    private static String block(String language) throws IOException {
-        Matcher block =
-                Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(GUIDE));
-        assertThat(block.find()).as("a block of %s in the guide", language).isTrue();
-        return block.group(1);
+    private static String block(String language, int index) throws IOException {
+        List<String> blocks = Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(GUIDE))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+        assertThat(blocks).as("the blocks of %s in the guide", language).hasSizeGreaterThan(index);
+        return blocks.get(index);
     }
 
     private void assertTheToolTakesTheJar(int n) throws Exception {

@@ -222,36 +222,6 @@ final class StarterIT {
         }
     }
 
-    @Test
-    @Tag("slow")
-    void runsWithJackson219() throws Exception {
-        project.editPom(
-                "</properties>\n\n",
-                "</properties>" + Project.importing("com.fasterxml.jackson", "jackson-bom", "2.19.2"));
-
-        survivesALeaderKill();
-
-        assertThat(libraries("jackson-")).hasSize(8).allMatch(jar -> jar.endsWith("-2.19.2.jar"));
-    }
-
-    @Test
-    @Tag("slow")
-    void runsWithTheBomOfTheNewestPekko() throws Exception {
-        String newest = Project.property("pekko.newest.version");
-        project.editPom(
-                "</properties>\n\n", "</properties>" + Project.importing("org.apache.pekko", "pekko-bom_2.13", newest));
-        // A node does not use it, and not every mirror has this version.
-        project.editPom(
-                "murmuration-cluster-bootstrap</artifactId>",
-                "murmuration-cluster-bootstrap</artifactId><exclusions><exclusion><groupId>org.apache.pekko</groupId>"
-                        + "<artifactId>pekko-discovery_2.13</artifactId></exclusion></exclusions>");
-
-        survivesALeaderKill();
-
-        assertThat(libraries("pekko-cluster")).isNotEmpty().allMatch(jar -> jar.endsWith("-" + newest + ".jar"));
-        Project.assertOnlyTheMaintainedLz4(libraries(""));
-    }
-
     private void survivesALeaderKill(String... mavenArguments) throws Exception {
         String[] arguments =
                 Stream.concat(Stream.of(REPOSITORY), Stream.of(mavenArguments)).toArray(String[]::new);
@@ -330,14 +300,6 @@ final class StarterIT {
         cluster.terminate();
         cluster.awaitExit(TERMINATED);
         assertThat(isFree(port)).as("all nodes have exited").isTrue();
-    }
-
-    private List<String> libraries(String prefix) throws IOException {
-        try (Stream<Path> jars = Files.list(project.resolve("target/lib"))) {
-            return jars.map(jar -> jar.getFileName().toString())
-                    .filter(name -> name.startsWith(prefix))
-                    .toList();
-        }
     }
 
     private static int freeBasePort() {

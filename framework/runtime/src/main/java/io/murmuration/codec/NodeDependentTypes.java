@@ -63,7 +63,7 @@ final class NodeDependentTypes {
                         + property.getName() + " has no locale, so a node with another default cannot read that value,"
                         + " or reads another date. Add the locale that has written the stored values to its"
                         + " @JsonFormat. This node's is \"" + Locale.getDefault()
-                        + "\". A locale with a country needs Jackson 2.22 or newer.");
+                        + "\".");
             }
         }
         return warnings;

@@ -9,13 +9,11 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.StdDateFormat;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Command;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.text.ParsePosition;
 import java.time.LocalDate;
 import java.time.YearMonth;
 import java.util.Currency;
@@ -167,15 +165,11 @@ class CodecJsonTest {
     }
 
     @Test
-    void readsTheYearBeforeOneUnlessJacksonCannotParseIt() throws IOException {
+    void readsTheYearBeforeOne() throws IOException {
         String date = "+0000-01-01T00:00:00.000+00:00";
-        String field = "'dates':['" + date + "']";
-        if (new StdDateFormat().parse(date, new ParsePosition(0)) == null) { // Jackson 2.19 only writes it.
-            assertThatThrownBy(() -> read(field)).hasMessageContaining("is not a valid time");
-        } else {
-            assertThat(new String(ValueJson.of(FIRST).writeByClass(read(field)), UTF_8))
-                    .contains(date);
-        }
+
+        assertThat(new String(ValueJson.of(FIRST).writeByClass(read("'dates':['" + date + "']")), UTF_8))
+                .contains(date);
     }
 
     private static Price imported(Codec release, Price price) throws IOException {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The JSON of any string is read back, whichever version of Jackson parses it. */
+/** The JSON of any string is read back. */
 final class CodecSurrogatesTest {
     private static final List<String> PARTS =
             List.of("\uD800", "\uDBFF", "\uDC00", "\uDFFF", "\uD7FF", "😀", "\\", "\\uD800", "\"", "$1", "u", "\0");

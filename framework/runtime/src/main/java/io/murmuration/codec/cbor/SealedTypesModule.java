@@ -49,7 +49,6 @@ public final class SealedTypesModule extends Module {
     public void setupModule(SetupContext context) {
         context.appendAnnotationIntrospector(new Permits(aliases));
         context.insertAnnotationIntrospector(new Absent());
-        context.addSerializers(new PolymorphicOptionals());
     }
 
     /**

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests two ActorSystems with Pekko's default settings that communicate through Artery alone. */
-@Tag("pekko-internals")
 @Timeout(120)
 @Tag("extended")
 class ArteryRecoveryTest {

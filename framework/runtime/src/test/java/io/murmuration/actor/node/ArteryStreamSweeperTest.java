@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Counts the actors of Artery's streams on a node whose peer refuses connections. */
-@Tag("pekko-internals")
 @Timeout(120)
 @Tag("extended")
 class ArteryStreamSweeperTest {

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 
 /** Without gossip, only the member that has welcomed a node knows of it, as if that member had died at once. */
 @Tag("extended")
-@Tag("pekko-internals")
 final class JoinRepeaterTest {
     private static final Duration LONG = Duration.ofSeconds(45);
 
