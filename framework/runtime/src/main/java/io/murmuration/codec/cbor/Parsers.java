@@ -7,6 +7,8 @@ import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.TSFBuilder;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import com.fasterxml.jackson.dataformat.cbor.CBORGenerator;
+import com.fasterxml.jackson.dataformat.cbor.CBORParser;
 
 /**
  * Creates every Jackson factory of the libraries, so that parsing depends only on the input and the release.
@@ -31,9 +33,20 @@ public final class Parsers {
 
     private Parsers() {}
 
-    /** A new factory for the CBOR that a node has written. */
+    /**
+     * A new factory for the CBOR that a node writes.
+     *
+     * <p>A negative big number is stored as its magnitude, where RFC 8949 (3.4.3) stores the magnitude minus one. The
+     * bytes do not say which rule wrote them, so a parser with the other rule would silently read one less.
+     *
+     * @throws IllegalStateException if Jackson is too old
+     */
     public static CBORFactory cbor() {
-        return configure(CBORFactory.builder(), STORED).build();
+        JacksonVersion.requireSupported();
+        return configure(CBORFactory.builder(), STORED)
+                .disable(CBORGenerator.Feature.ENCODE_USING_STANDARD_NEGATIVE_BIGINT_ENCODING)
+                .disable(CBORParser.Feature.DECODE_USING_STANDARD_NEGATIVE_BIGINT_ENCODING)
+                .build();
     }
 
     /** A new factory for the JSON that a node or the tool has written, or that an operator imports. */
