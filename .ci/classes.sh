@@ -1,17 +1,17 @@
 # shellcheck shell=bash disable=SC2034
 # Sourced by .ci/run: decides which test class runs in which part and lane. The functions pass source files, one a line.
 
-parts=(cluster operations storage releases examples)
+parts=(cluster operations life storage releases consumers examples)
 
 # Prints the part that runs the slow tests of a file.
 part_of() {
     case $1 in
-        benchmarks/src/*/SoakIT.java) echo default ;;
-        cluster-bootstrap/src/test/java/io/murmuration/bootstrap/*) echo cluster ;;
-        compatibility/*/life/*) echo operations ;;
+        cluster-bootstrap/src/test/java/io/murmuration/bootstrap/* | testkit/*/jvm/*) echo cluster ;;
+        compatibility/*/life/*) echo life ;;
         cluster-bootstrap/* | chaos/* | testkit/*/mutants/* | testkit/*/tla/*) echo operations ;;
         persistence/* | framework/* | sharding/* | rocksdb/* | projections/* | testkit/*) echo storage ;;
-        compatibility/* | http/* | spring-boot-starter/*) echo releases ;;
+        compatibility/*/consumer/* | http/* | spring-boot-starter/*) echo consumers ;;
+        compatibility/*) echo releases ;;
         examples/* | benchmarks/src/*) echo examples ;;
     esac
 }
@@ -71,6 +71,6 @@ misplaced_tests() {
     test_files | where lane_of cpu | xargs grep -lE '^import .*\.(awaitility|testkit\.jvm)\.' |
         sed 's#$#: it waits by the clock, and the lane "cpu" may get no processor for minutes. Remove that tag.#'
     git grep --untracked -nE '^ *@Tag\(' -- '*.java' |
-        grep -vE '@Tag\("(extended|slow|pekko-internals)"\)|:@Tag\("(alone|cpu|parallel)"\)' |
+        grep -vE '@Tag\("(extended|slow)"\)|:@Tag\("(alone|cpu|parallel)"\)' |
         sed 's#$#: this tag is unknown, or belongs on the class.#'
 }

@@ -16,7 +16,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # Each push runs the default stages of .ci/run, and "pekko", in parallel jobs. The nightly run adds a job for each part.
+  # Each push runs the default stages of .ci/run in parallel jobs. The nightly run adds a job for each part.
   run:
     name: ${{ matrix.arguments }}
     runs-on: ubuntu-24.04
@@ -30,25 +30,26 @@ jobs:
       matrix:
         arguments: >-
           ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
-          && '["check lint", "quick jackson soak", "extended", "cluster", "operations", "storage", "releases", "examples"]'
-          || '["check lint", "quick jackson soak pekko", "extended"]') }}
+          && '["check lint", "quick", "extended",
+          "cluster", "operations", "life", "storage", "releases", "consumers", "examples"]'
+          || '["check lint", "quick", "extended"]') }}
     steps:
       - name: Install git, without which the checkout has no history
         run: |
           apt-get update -qq
           apt-get install -qq -y --no-install-recommends git ca-certificates
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The compatibility tests compile the releases.
           fetch-depth: 0
           persist-credentials: false
       # .ci/run installs JDK 25, Node.js, Python, Go, rclone, SeaweedFS and the Kubernetes servers with it.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: |
             ~/.m2/repository
@@ -66,7 +67,7 @@ jobs:
           read -ra arguments <<<"$ARGUMENTS"
           .ci/run "${arguments[@]}"
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-${{ strategy.job-index }}
           path: |

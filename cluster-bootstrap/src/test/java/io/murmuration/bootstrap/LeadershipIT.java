@@ -185,6 +185,7 @@ final class LeadershipIT {
 
     @Test
     @Order(2)
+    @Tag("slow")
     void leadershipMovesToTheNodeThatAnOperatorRequests() throws Exception {
         TallyNodes nodes = sharedNodes;
         shared.run(() -> {

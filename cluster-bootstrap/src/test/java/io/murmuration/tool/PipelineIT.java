@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Corrects entities with {@code sql} and {@code send} under load, while the tool and a leader are killed. */
-@Tag("extended")
+@Tag("slow")
 final class PipelineIT {
     private static final int ENTITIES = 10_000;
     private static final Duration LONG = Duration.ofMinutes(3);

@@ -44,6 +44,7 @@ final class KilledProcessIT {
     private Path folder;
 
     @Test
+    @Tag("slow")
     void acknowledgedWritesSurviveRepeatedProcessKills() throws Exception {
         killAgainAndAgain("page-cache");
     }

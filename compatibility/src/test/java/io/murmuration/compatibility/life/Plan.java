@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 /** The steps of one life. Its seed chooses the commands, the nodes and the storage, but not the timing. */
 record Plan(long seed, int nodes, List<Step> steps) {
     private static final int PAIRS_PER_LIFE = 14;
+    /** Any three consecutive samples cover all pairs. */
+    private static final int SAMPLES_PER_ROUND = 3;
 
     static Plan parse(long seed, int nodes, String steps) {
         return new Plan(
@@ -45,6 +47,14 @@ record Plan(long seed, int nodes, List<Step> steps) {
             plans.add(new Plan(100 * seed + plans.size(), nodes, steps));
         }
         return plans;
+    }
+
+    /** The sample of these lives with a number. It begins where the previous sample ends. */
+    static List<Plan> sample(List<Plan> plans, long number) {
+        int size = Math.ceilDiv(plans.size(), SAMPLES_PER_ROUND);
+        return IntStream.range(0, size)
+                .mapToObj(n -> plans.get(Math.floorMod(number * size + n, plans.size())))
+                .toList();
     }
 
     /** Lives of three nodes that together have every variant once. */

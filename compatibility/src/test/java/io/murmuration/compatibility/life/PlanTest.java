@@ -24,6 +24,16 @@ final class PlanTest {
         assertThat(pairs).doesNotHaveDuplicates().hasSize(Operation.values().length * Operation.values().length);
     }
 
+    @Test
+    void anyThreeConsecutiveSamplesHaveEveryLife() {
+        for (int first = 0; first < plans.size(); first++) {
+            assertThat(Plan.sample(plans, first)).doesNotHaveDuplicates().hasSizeLessThan(plans.size() / 2);
+            assertThat(IntStream.range(first, first + 3).boxed())
+                    .flatMap(number -> Plan.sample(plans, number))
+                    .containsAll(plans);
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void eachVariantRunsAfterWritesInTheLogAndInASnapshot(Operation operation) {

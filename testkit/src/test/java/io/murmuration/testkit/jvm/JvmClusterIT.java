@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("extended")
+@Tag("slow")
 final class JvmClusterIT {
     private static final Duration LONG = Duration.ofSeconds(30);
 

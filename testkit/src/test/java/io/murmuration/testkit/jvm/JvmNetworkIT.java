@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Each test begins with a connection from a to b. */
-@Tag("extended")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class JvmNetworkIT {
     private static final Duration LONG = Duration.ofSeconds(30);

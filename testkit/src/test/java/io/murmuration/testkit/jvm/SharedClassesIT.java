@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("extended")
+@Tag("slow")
 @Tag("parallel")
 final class SharedClassesIT {
     private static final Duration LONG = Duration.ofMinutes(1);

@@ -144,6 +144,7 @@ class BankCliIT {
     }
 
     @Test
+    @Tag("slow")
     void leavesNothingBehindWhenTheDemoIsInterrupted() throws Exception {
         Path temporary = Files.createDirectory(dir.resolve("temporary"));
         Path file = dir.resolve("payments.csv");
