@@ -8,7 +8,6 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.murmuration.GroupSettings;
-import io.murmuration.actor.RenamedKey;
 import io.murmuration.machine.internal.HeldWork;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -48,6 +47,7 @@ public final class NodeConfig {
 
     private static final String NODE = "murmuration.node";
     private static final String MEMBERS = "murmuration.members";
+    private static final String BOOTSTRAP_MODE = "murmuration.bootstrap-mode";
     private static final String ADDRESSES = "murmuration.addresses";
     private static final String ROLES = "pekko.cluster.roles";
     private static final String DERIVED = "derived from " + ADDRESSES;
@@ -331,7 +331,7 @@ public final class NodeConfig {
             String key = KEYS.get(option);
             int equals = option.indexOf('=');
             if (option.equals("--bootstrap")) {
-                config = RenamedKey.BOOTSTRAP_MODE.override("once", option).withFallback(config);
+                config = value(BOOTSTRAP_MODE, "once", option).withFallback(config);
             } else if (option.startsWith("-D") && equals > 2) {
                 config = value(option.substring(2, equals), option.substring(equals + 1), option.substring(0, equals))
                         .withFallback(config);
@@ -364,7 +364,7 @@ public final class NodeConfig {
         String name = variable("--bootstrap");
         String value = environment.getOrDefault(name, "");
         return switch (value) {
-            case "true" -> RenamedKey.BOOTSTRAP_MODE.override("once", name);
+            case "true" -> value(BOOTSTRAP_MODE, "once", name);
             case "false", "" -> ConfigFactory.empty();
             default -> throw new IllegalArgumentException(name + " is \"" + value + "\"; it must be true or false.");
         };

@@ -116,7 +116,7 @@ final class DiscoveryConfigTest {
                 .containsAllEntriesOf(Map.of("hostname", "0.0.0.0", "port", 2_552));
         assertThat(config.getString("pekko.management.http.hostname")).isEqualTo("n1.tally.test");
         assertThat(config.getString("pekko.management.http.bind-hostname")).isEqualTo("0.0.0.0");
-        assertThat(config.getString("murmuration.found")).isEqualTo("once");
+        assertThat(config.getString("murmuration.bootstrap-mode")).isEqualTo("once");
         assertThat(NodeConfig.unknownKeys(config)).isEmpty();
     }
 

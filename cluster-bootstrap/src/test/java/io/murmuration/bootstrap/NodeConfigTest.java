@@ -261,7 +261,6 @@ final class NodeConfigTest {
                 "--addresses n2=127.0.0.1:1|lists [n2], but not this node, \"n1\"; add its host:port",
                 "--addresses n1=127.0.0.1:1,n2=127.0.0.1:1|n1 and n2 both have the address 127.0.0.1:1",
                 "-Dmurmuration.bootstrap-mode=perhaps|murmuration.bootstrap-mode is \"perhaps\"; it must be when-empty",
-                "-Dmurmuration.found=perhaps|murmuration.found is \"perhaps\"; it must be when-empty, once or never",
                 "-Dmurmuration.election-timeout=1ms|murmuration.election-timeout is 1 ms; it must be at least 50 ms",
                 "-Dmurmuration.election-timeout=soon|murmuration.election-timeout",
                 "-Dmurmuration.members=[n1|The configuration of this node cannot be used",

@@ -12,7 +12,6 @@ import java.util.stream.Collectors;
  * @param summary a sentence that gives the leader, the term and this node's progress
  * @param findings the problems, most severe first; empty if the group is healthy
  */
-@SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency
 public record Explanation(String group, String node, String summary, List<Finding> findings) {
     /** Copies the list. */
     public Explanation {
@@ -48,25 +47,5 @@ public record Explanation(String group, String node, String summary, List<Findin
         return isHealthy()
                 ? "Node " + node + " found no problems: " + summary
                 : findings.stream().map(Finding::message).collect(Collectors.joining("\n"));
-    }
-
-    /**
-     * {@return {@link #isHealthy}}
-     *
-     * @deprecated Renamed to {@link #isHealthy}.
-     */
-    @Deprecated(since = "0.3.0")
-    public boolean well() {
-        return isHealthy();
-    }
-
-    /**
-     * {@return {@link #describe}}
-     *
-     * @deprecated Renamed to {@link #describe}.
-     */
-    @Deprecated(since = "0.3.0")
-    public String words() {
-        return describe();
     }
 }

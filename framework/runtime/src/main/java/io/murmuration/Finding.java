@@ -1,47 +1,19 @@
 package io.murmuration;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A problem reported by {@link Replica#explain}.
+ * A problem reported by {@link Replica#explain}. In JSON, its fields have the names that the admin API uses.
  *
  * @param kind the category of the problem
- * @param about the node that the problem concerns, or null if it concerns the group or the reporting node
- * @param sentence the problem, the relevant values and the remedy
+ * @param node the node that the problem concerns, or null if it concerns the group or the reporting node
+ * @param message the problem, the relevant values and the remedy
  */
-public record Finding(Kind kind, @Nullable String about, String sentence) {
-    /** {@return the node that the problem concerns, or null if it concerns the group or the reporting node} */
-    public @Nullable String node() {
-        return about;
-    }
-
-    /**
-     * {@return {@link #node}}
-     *
-     * @deprecated Renamed to {@link #node}.
-     */
-    @Deprecated(since = "0.3.0")
-    @Override
-    public @Nullable String about() {
-        return about;
-    }
-
-    /** {@return the problem, the relevant values and the remedy} */
-    public String message() {
-        return sentence;
-    }
-
-    /**
-     * {@return {@link #message}}
-     *
-     * @deprecated Renamed to {@link #message}.
-     */
-    @Deprecated(since = "0.3.0")
-    @Override
-    public String sentence() {
-        return sentence;
-    }
-
+public record Finding(
+        Kind kind,
+        @JsonProperty("about") @Nullable String node,
+        @JsonProperty("sentence") String message) {
     /** The categories of problems. */
     public enum Kind {
         /** The replica is not running on this node, or is not participating yet. */

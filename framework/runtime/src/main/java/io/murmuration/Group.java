@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  * @param name 1 to 64 letters, digits, hyphens and underscores; it is part of the persistence id, so it cannot be
  *     changed later
  * @param machine the initial state and the folds
- * @param handlers the effect handlers, by the type that each accepts (since 0.2.0)
- * @param delivery the timeout, backoff and concurrency of effects (since 0.2.0)
+ * @param handlers the effect handlers, by the type that each accepts
+ * @param delivery the timeout, backoff and concurrency of effects
  * @param <S> the type of the state
  */
 public record Group<S>(
@@ -32,16 +32,6 @@ public record Group<S>(
         Objects.requireNonNull(delivery);
         requireName(name);
         handlers = Map.copyOf(handlers);
-    }
-
-    /**
-     * Defines a group without effect handlers.
-     *
-     * @param name the group's name
-     * @param machine its state machine
-     */
-    public Group(String name, StateMachine<S> machine) {
-        this(name, machine, Map.of(), DeliverySettings.DEFAULT);
     }
 
     static void requireName(String name) {
@@ -61,7 +51,7 @@ public record Group<S>(
      * @throws IllegalArgumentException if the name is not 1 to 64 letters, digits, hyphens and underscores
      */
     public static <S> Group<S> of(String name, StateMachine<S> machine) {
-        return new Group<>(name, machine);
+        return new Group<>(name, machine, Map.of(), DeliverySettings.DEFAULT);
     }
 
     /**

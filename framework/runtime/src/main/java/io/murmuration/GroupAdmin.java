@@ -31,7 +31,5 @@ public interface GroupAdmin {
      * @return what can still hold such data, once every member is done. Fails with a {@link DeclinedException} that
      *     names the members that have failed or are not done in time, and also below feature level 6
      */
-    default CompletionStage<PurgeResult> purge(Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot purge.");
-    }
+    CompletionStage<PurgeResult> purge(Duration timeout);
 }

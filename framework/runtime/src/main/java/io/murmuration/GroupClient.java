@@ -33,9 +33,7 @@ public interface GroupClient {
      * @param type the class of the command or query
      * @return false if every request of this class would fail with {@link NotAppliedException.Unsupported}
      */
-    default boolean supports(Class<?> type) {
-        return true;
-    }
+    boolean supports(Class<?> type);
 
     /**
      * Waits, without a timeout, until requests can be served for the first time: a replica has caught up with a leader,
@@ -45,9 +43,7 @@ public interface GroupClient {
      *     cannot serve because the deployed release cannot use its stored data. It also fails while a restored service
      *     of this name has not been started
      */
-    default CompletionStage<Void> ready() {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot tell when it is ready.");
-    }
+    CompletionStage<Void> ready();
 
     /**
      * Submits a command, with {@code murmuration.ask-timeout} as the timeout. The client finds the leader and retries
@@ -86,9 +82,7 @@ public interface GroupClient {
      *     {@link NotAppliedException.Rejected}, a failure says nothing about earlier calls with this key
      * @throws IllegalArgumentException if the key is invalid
      */
-    default <R> CompletionStage<R> ask(String key, Command<R> command) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support idempotency keys.");
-    }
+    <R> CompletionStage<R> ask(String key, Command<R> command);
 
     /**
      * Submits a command like {@link #ask(String, Command)}, with the given timeout.
@@ -99,9 +93,7 @@ public interface GroupClient {
      * @param <R> the type of the reply
      * @return the first reply; fails as described for {@link #ask(String, Command)}
      */
-    default <R> CompletionStage<R> ask(String key, Command<R> command, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support idempotency keys.");
-    }
+    <R> CompletionStage<R> ask(String key, Command<R> command, Duration timeout);
 
     /**
      * Runs a linearizable query, with {@code murmuration.ask-timeout} as the timeout. The reply reflects every command
@@ -148,9 +140,7 @@ public interface GroupClient {
      *     the query was not answered even once, with {@link NotAppliedException.Overloaded} at a limit of
      *     {@code murmuration.waiters}, with the exception that the condition threw, or like {@link #query(Query)}
      */
-    default <R> CompletableFuture<R> await(Query<R> query, Predicate<? super R> condition, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot wait for a query.");
-    }
+    <R> CompletableFuture<R> await(Query<R> query, Predicate<? super R> condition, Duration timeout);
 
     /**
      * Waits like {@link #await}, until the answer to a query differs from an earlier one. To follow an answer, pass the
@@ -162,8 +152,5 @@ public interface GroupClient {
      * @param <R> the type of the answer
      * @return the first answer that was seen to have another version; fails as described for {@link #await}
      */
-    default <R> CompletableFuture<Versioned<R>> awaitChange(
-            Query<R> query, @Nullable String version, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot wait for a query.");
-    }
+    <R> CompletableFuture<Versioned<R>> awaitChange(Query<R> query, @Nullable String version, Duration timeout);
 }

@@ -2,7 +2,6 @@ package io.murmuration;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import io.murmuration.actor.RenamedKey;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.internal.HeldWork;
 import java.time.Duration;
@@ -15,9 +14,9 @@ import java.util.OptionalInt;
  * {@code reference.conf} gives the defaults and explains each key.
  *
  * @param node this node's stable name
- * @param founders the names of the initial members, which this node also contacts while it is not a member; later
+ * @param initialMembers the names of the initial members, which this node also contacts while it is not a member; later
  *     membership changes go through the log
- * @param mayFound whether this node may bootstrap the group; false if the group must already exist
+ * @param mayBootstrap whether this node may bootstrap the group; false if the group must already exist
  * @param replaceLost whether this node, as leader, automatically replaces a voter that has lost its disk
  * @param electionTimeout T: election timers are chosen randomly from T to 2 T, and heartbeats are sent every T / 10
  *     (§5.2)
@@ -37,16 +36,15 @@ import java.util.OptionalInt;
  *     votes do not depend on it
  * @param leaseDriftPercent the maximum clock drift between nodes that lease reads assume, in percent; empty if lease
  *     reads are off (thesis 6.4.1)
- * @param featureLevelMax the highest feature level that this node allows its groups to activate (since 0.2.0)
- * @param snapshotOverrides the names of the groups that keep a snapshot although it failed verification (since 0.2.0)
- * @param foundsOnce whether this process was started to bootstrap its groups, and refuses those that it already has
- *     (since 0.2.0)
- * @param keptHistories the tokens that allow halted replicas to run again (since 0.2.0)
+ * @param featureLevelMax the highest feature level that this node allows its groups to activate
+ * @param snapshotOverrides the names of the groups that keep a snapshot although it failed verification
+ * @param bootstrapsOnce whether this process was started to bootstrap its groups, and refuses those that it already has
+ * @param keptHistories the tokens that allow halted replicas to run again
  */
 public record GroupSettings(
         String node,
-        List<String> founders,
-        boolean mayFound,
+        List<String> initialMembers,
+        boolean mayBootstrap,
         boolean replaceLost,
         Duration electionTimeout,
         Duration askTimeout,
@@ -64,7 +62,7 @@ public record GroupSettings(
         OptionalInt leaseDriftPercent,
         int featureLevelMax,
         List<String> snapshotOverrides,
-        boolean foundsOnce,
+        boolean bootstrapsOnce,
         List<String> keptHistories) {
     private static final int COMMAND_BYTES_LIMIT = 128 << 10;
     private static final String FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
@@ -85,17 +83,17 @@ public record GroupSettings(
      */
     public GroupSettings {
         Objects.requireNonNull(journalPlugin);
-        founders = List.copyOf(founders);
+        initialMembers = List.copyOf(initialMembers);
         snapshotOverrides = List.copyOf(snapshotOverrides);
         keptHistories = List.copyOf(keptHistories);
         require(
                 featureLevelMax >= FeatureLevel.FLOOR && featureLevelMax <= FeatureLevel.LATEST,
                 wrongLevel(String.valueOf(featureLevelMax)));
         require(!node.isBlank(), "murmuration.node is empty; give this node a stable name, for example \"n1\".");
-        require(!founders.isEmpty(), "murmuration.members is empty; list the group's initial members.");
+        require(!initialMembers.isEmpty(), "murmuration.members is empty; list the group's initial members.");
         require(
-                founders.stream().distinct().count() == founders.size(),
-                "murmuration.members names a node twice: " + founders + ".");
+                initialMembers.stream().distinct().count() == initialMembers.size(),
+                "murmuration.members names a node twice: " + initialMembers + ".");
         require(
                 electionTimeout.compareTo(Duration.ofMillis(50)) >= 0,
                 "murmuration.election-timeout is " + electionTimeout.toMillis() + " ms; it must be at least 50 ms.");
@@ -127,72 +125,6 @@ public record GroupSettings(
                 leaseDriftPercent.isEmpty()
                         || (leaseDriftPercent.getAsInt() >= 1 && leaseDriftPercent.getAsInt() <= DRIFT_PERCENT_MAX),
                 WRONG_LEASE);
-    }
-
-    /**
-     * Creates settings that allow the latest feature level and override no snapshot verification.
-     *
-     * @param node see {@link #node()}
-     * @param founders see {@link #founders()}
-     * @param mayFound see {@link #mayFound()}
-     * @param replaceLost see {@link #replaceLost()}
-     * @param electionTimeout see {@link #electionTimeout()}
-     * @param askTimeout see {@link #askTimeout()}
-     * @param commandBytesMax see {@link #commandBytesMax()}
-     * @param logBytesMax see {@link #logBytesMax()}
-     * @param tailBytesMax see {@link #tailBytesMax()}
-     * @param snapshotEveryBytes see {@link #snapshotEveryBytes()}
-     * @param snapshotBytesMax see {@link #snapshotBytesMax()}
-     * @param gatewayBytesMax see {@link #gatewayBytesMax()}
-     * @param watchBytesMax see {@link #watchBytesMax()}
-     * @param journalPlugin see {@link #journalPlugin()}
-     * @param snapshotPlugin see {@link #snapshotPlugin()}
-     * @param dispatcher see {@link #dispatcher()}
-     * @param priority see {@link #priority()}
-     * @param leaseDriftPercent see {@link #leaseDriftPercent()}
-     */
-    public GroupSettings(
-            String node,
-            List<String> founders,
-            boolean mayFound,
-            boolean replaceLost,
-            Duration electionTimeout,
-            Duration askTimeout,
-            int commandBytesMax,
-            long logBytesMax,
-            long tailBytesMax,
-            long snapshotEveryBytes,
-            long snapshotBytesMax,
-            long gatewayBytesMax,
-            long watchBytesMax,
-            String journalPlugin,
-            String snapshotPlugin,
-            String dispatcher,
-            int priority,
-            OptionalInt leaseDriftPercent) {
-        this(
-                node,
-                founders,
-                mayFound,
-                replaceLost,
-                electionTimeout,
-                askTimeout,
-                commandBytesMax,
-                logBytesMax,
-                tailBytesMax,
-                snapshotEveryBytes,
-                snapshotBytesMax,
-                gatewayBytesMax,
-                watchBytesMax,
-                journalPlugin,
-                snapshotPlugin,
-                dispatcher,
-                priority,
-                leaseDriftPercent,
-                FeatureLevel.LATEST,
-                List.of(),
-                false,
-                List.of());
     }
 
     /**
@@ -232,60 +164,11 @@ public record GroupSettings(
                         + " to at least " + (FRAME_BYTES_MIN >> 10) + " KiB on all nodes (the default is 256 KiB).");
     }
 
-    /** {@return the names of the initial members} */
-    public List<String> initialMembers() {
-        return founders;
-    }
-
-    /**
-     * {@return {@link #initialMembers}}
-     *
-     * @deprecated Renamed to {@link #initialMembers}.
-     */
-    @Deprecated(since = "0.3.0")
-    @Override
-    public List<String> founders() {
-        return founders;
-    }
-
-    /** {@return whether this node may bootstrap the group} */
-    public boolean mayBootstrap() {
-        return mayFound;
-    }
-
-    /**
-     * {@return {@link #mayBootstrap}}
-     *
-     * @deprecated Renamed to {@link #mayBootstrap}.
-     */
-    @Deprecated(since = "0.3.0")
-    @Override
-    public boolean mayFound() {
-        return mayFound;
-    }
-
-    /** {@return whether this process was started to bootstrap its groups, and refuses those that it already has} */
-    public boolean bootstrapsOnce() {
-        return foundsOnce;
-    }
-
-    /**
-     * {@return {@link #bootstrapsOnce}}
-     *
-     * @deprecated Renamed to {@link #bootstrapsOnce}.
-     */
-    @Deprecated(since = "0.3.0")
-    @Override
-    public boolean foundsOnce() {
-        return foundsOnce;
-    }
-
     private static GroupSettings read(Config config) {
-        String key = RenamedKey.BOOTSTRAP_MODE.in(config, Config::getString);
-        String mode = config.getString(key);
+        String mode = config.getString("murmuration.bootstrap-mode");
         require(
-                List.of("when-empty", "once", "never").contains(mode),
-                key + " is \"" + mode + "\"; it must be when-empty, once or never.");
+                List.of("unset", "when-empty", "once", "never").contains(mode),
+                "murmuration.bootstrap-mode is \"" + mode + "\"; it must be when-empty, once or never.");
         String replace = config.getString("murmuration.replace-lost");
         require(
                 List.of("sharded", "manual", "automatic").contains(replace),

@@ -34,14 +34,6 @@ public interface Membership {
     Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
     /**
-     * The default timeout of a membership change.
-     *
-     * @deprecated Renamed to {@link #DEFAULT_TIMEOUT}.
-     */
-    @Deprecated(since = "0.3.0")
-    Duration PATIENCE = DEFAULT_TIMEOUT;
-
-    /**
      * Adds a node as a voter, with the {@linkplain #DEFAULT_TIMEOUT default timeout}. The node must have started this
      * group, either with an empty disk or with the disk that it had as a member. The request is declined if the node
      * does not respond within 20 election timeouts.

@@ -7,7 +7,6 @@ import io.murmuration.codec.GroupCodec;
 import io.murmuration.core.model.Codec;
 import io.murmuration.spi.GroupHost;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -249,86 +248,6 @@ public final class Murmuration implements Extension {
     /** {@return the interface for code that places groups on nodes itself, or erases replicas} */
     public GroupHost host() {
         return host;
-    }
-
-    /**
-     * Creates a group with its own initial members.
-     *
-     * @deprecated Use {@link GroupHost#create}.
-     */
-    @Deprecated(since = "0.3.0")
-    public <S> Replica<S> create(Group<S> group, List<String> initialMembers) {
-        return host.create(group, initialMembers, List::of);
-    }
-
-    /**
-     * Creates a group with its own initial members.
-     *
-     * @deprecated Use {@link GroupHost#create}.
-     */
-    @Deprecated(since = "0.3.0")
-    public <S> Replica<S> create(Group<S> group, List<String> initialMembers, Supplier<Collection<String>> contacts) {
-        return host.create(group, initialMembers, contacts);
-    }
-
-    /**
-     * Starts a replica that never bootstraps.
-     *
-     * @deprecated Use {@link GroupHost#join}.
-     */
-    @Deprecated(since = "0.3.0")
-    public <S> Replica<S> join(Group<S> group) {
-        return host.join(group, List::of);
-    }
-
-    /**
-     * Starts a replica that never bootstraps.
-     *
-     * @deprecated Use {@link GroupHost#join}.
-     */
-    @Deprecated(since = "0.3.0")
-    public <S> Replica<S> join(Group<S> group, Supplier<Collection<String>> contacts) {
-        return host.join(group, contacts);
-    }
-
-    /**
-     * Returns whether this node stores data of a group.
-     *
-     * @deprecated Use {@link GroupHost#hasReplica}.
-     */
-    @Deprecated(since = "0.3.0")
-    public CompletionStage<Boolean> hasReplica(String group) {
-        return host.hasReplica(group);
-    }
-
-    /**
-     * Erases a replica that is no member.
-     *
-     * @deprecated Use {@link GroupHost#removeReplica}.
-     */
-    @Deprecated(since = "0.3.0")
-    public CompletionStage<Void> removeReplica(String group) {
-        return host.removeReplica(group, false);
-    }
-
-    /**
-     * Erases a replica even if it is a member.
-     *
-     * @deprecated Use {@link GroupHost#removeReplica}.
-     */
-    @Deprecated(since = "0.3.0")
-    public CompletionStage<Void> forceRemoveReplica(String group) {
-        return host.removeReplica(group, true);
-    }
-
-    /**
-     * Returns an encoder for a group's commands.
-     *
-     * @deprecated Use {@link GroupHost#encoder}.
-     */
-    @Deprecated(since = "0.3.0")
-    public CommandEncoder encoder(Group<?> group) {
-        return host.encoder(group);
     }
 
     private static final class Id extends ExtensionId<Murmuration> {

@@ -90,9 +90,7 @@ public interface PendingWork {
      * @param timeout how long to wait
      * @return a stage that completes when the request is applied, which is before the build ends
      */
-    default CompletionStage<Void> rebuildIndex(String index, Duration timeout) {
-        throw new UnsupportedOperationException("This implementation cannot rebuild an index.");
-    }
+    CompletionStage<Void> rebuildIndex(String index, Duration timeout);
 
     /**
      * A part of a list. An item that stays pending is on exactly one page.

@@ -117,9 +117,7 @@ public interface Replica<S> extends GroupClient {
      *
      * @return true on the leader; false on other members, and while the replica is stopped, halted or restarting
      */
-    default boolean isLeader() {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot tell whether it leads.");
-    }
+    boolean isLeader();
 
     /**
      * Returns this node's view of the group. It also works while there is no leader or the replica is not running.
@@ -139,87 +137,5 @@ public interface Replica<S> extends GroupClient {
     CompletionStage<Explanation> explain();
 
     /** {@return the API for members, leadership, snapshots, backups and repairs} */
-    default ReplicaAdmin admin() {
-        throw new UnsupportedOperationException(getClass().getName() + " has no admin API.");
-    }
-
-    /**
-     * Returns the API for membership changes.
-     *
-     * @deprecated Use {@link #admin}.
-     */
-    @Deprecated(since = "0.3.0")
-    Membership members();
-
-    /**
-     * Transfers leadership.
-     *
-     * @deprecated Use {@link #admin}.
-     */
-    @Deprecated(since = "0.3.0")
-    CompletionStage<MembersView> transferLeadership(String node, Duration timeout);
-
-    /**
-     * Transfers leadership, within {@code murmuration.ask-timeout}.
-     *
-     * @deprecated Use {@link #admin}.
-     */
-    @Deprecated(since = "0.3.0")
-    CompletionStage<MembersView> transferLeadership(String node);
-
-    /**
-     * Requests a snapshot.
-     *
-     * @deprecated Use {@link #admin}.
-     */
-    @Deprecated(since = "0.3.0")
-    void requestSnapshot();
-
-    /**
-     * Waits for a durable snapshot.
-     *
-     * @deprecated Use {@link #admin}.
-     */
-    @Deprecated(since = "0.3.0")
-    default CompletionStage<Long> snapshot(Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot wait for a snapshot.");
-    }
-
-    /**
-     * Takes a backup.
-     *
-     * @deprecated Use {@link #admin}.
-     */
-    @Deprecated(since = "0.3.0")
-    default CompletionStage<Backup> backup(Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot take a backup.");
-    }
-
-    /**
-     * Compares the members' states.
-     *
-     * @deprecated Use {@link #admin}.
-     */
-    @Deprecated(since = "0.3.0")
-    default CompletionStage<StateComparison> verify(Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot compare the members' states.");
-    }
-
-    /**
-     * Replaces this node's state with another member's.
-     *
-     * @deprecated Use {@link #admin}.
-     */
-    @Deprecated(since = "0.3.0")
-    void reseed();
-
-    /**
-     * Deletes the group.
-     *
-     * @deprecated Use {@link #admin}.
-     */
-    @Deprecated(since = "0.3.0")
-    default CompletionStage<Void> deleteGroup(Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot delete its group.");
-    }
+    ReplicaAdmin admin();
 }

@@ -1,5 +1,6 @@
 package io.murmuration;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +26,13 @@ import org.jspecify.annotations.Nullable;
  * @param change on the leader, a sentence that describes the membership change in progress and what it is waiting for;
  *     null if there is none, and on other nodes
  * @param matched on the leader, the highest index known to be replicated on each other member; empty on other nodes
- * @param why a sentence that explains why there is no leader, or why this replica is not participating or does not
+ * @param problem a sentence that explains why there is no leader, or why this replica is not participating or does not
  *     count toward the quorum; null if it is healthy
- * @param featureLevel the feature level that is active in this node's log; 0 while the replica is not running (since
- *     0.2.0)
- * @param machineVersion the machine version that is active at {@code applied} (since 0.2.0)
- * @param timers the number of pending timers at {@code applied} (since 0.2.0)
- * @param effects the number of undelivered effects at {@code applied} (since 0.2.0)
- * @param idempotencyKeys the number of retained idempotency keys at {@code applied} (since 0.2.0)
+ * @param featureLevel the feature level that is active in this node's log; 0 while the replica is not running
+ * @param machineVersion the machine version that is active at {@code applied}
+ * @param timers the number of pending timers at {@code applied}
+ * @param effects the number of undelivered effects at {@code applied}
+ * @param idempotencyKeys the number of retained idempotency keys at {@code applied}
  */
 public record Status(
         String group,
@@ -52,7 +52,7 @@ public record Status(
         List<String> learners,
         @Nullable String change,
         Map<String, Long> matched,
-        @Nullable String why,
+        @JsonProperty("why") @Nullable String problem,
         int featureLevel,
         int machineVersion,
         int timers,
@@ -67,7 +67,7 @@ public record Status(
     }
 
     /**
-     * Creates a status at machine version 0, without timers, effects or idempotency keys.
+     * Creates the status of a replica without a feature level, machine version, timers, effects or idempotency keys.
      *
      * @param group see {@link #group()}
      * @param groupId see {@link #groupId()}
@@ -86,8 +86,7 @@ public record Status(
      * @param learners see {@link #learners()}
      * @param change see {@link #change()}
      * @param matched see {@link #matched()}
-     * @param why see {@link #why()}
-     * @param featureLevel see {@link #featureLevel()}
+     * @param problem see {@link #problem()}
      */
     public Status(
             String group,
@@ -107,98 +106,14 @@ public record Status(
             List<String> learners,
             @Nullable String change,
             Map<String, Long> matched,
-            @Nullable String why,
-            int featureLevel) {
-        this(
-                group,
-                groupId,
-                node,
-                role,
-                term,
-                leader,
-                last,
-                durable,
-                commit,
-                applied,
-                snapshot,
-                logBytes,
-                members,
-                outgoing,
-                learners,
-                change,
-                matched,
-                why,
-                featureLevel,
-                0,
-                0,
-                0,
-                0);
-    }
-
-    /**
-     * Creates a status at feature level 0.
-     *
-     * @param group see {@link #group()}
-     * @param groupId see {@link #groupId()}
-     * @param node see {@link #node()}
-     * @param role see {@link #role()}
-     * @param term see {@link #term()}
-     * @param leader see {@link #leader()}
-     * @param last see {@link #last()}
-     * @param durable see {@link #durable()}
-     * @param commit see {@link #commit()}
-     * @param applied see {@link #applied()}
-     * @param snapshot see {@link #snapshot()}
-     * @param logBytes see {@link #logBytes()}
-     * @param members see {@link #members()}
-     * @param outgoing see {@link #outgoing()}
-     * @param learners see {@link #learners()}
-     * @param change see {@link #change()}
-     * @param matched see {@link #matched()}
-     * @param why see {@link #why()}
-     */
-    public Status(
-            String group,
-            String groupId,
-            String node,
-            String role,
-            long term,
-            @Nullable String leader,
-            long last,
-            long durable,
-            long commit,
-            long applied,
-            long snapshot,
-            long logBytes,
-            List<String> members,
-            List<String> outgoing,
-            List<String> learners,
-            @Nullable String change,
-            Map<String, Long> matched,
-            @Nullable String why) {
+            @Nullable String problem) {
         this(
                 group, groupId, node, role, term, leader, last, durable, commit, applied, snapshot, logBytes, members,
-                outgoing, learners, change, matched, why, 0);
+                outgoing, learners, change, matched, problem, 0, 0, 0, 0, 0);
     }
 
     /** {@return what this replica is doing} */
     public ReplicaRole replicaRole() {
         return ReplicaRole.of(role);
-    }
-
-    /** {@return why there is no leader, or why this replica is not participating; null if it is healthy} */
-    public @Nullable String problem() {
-        return why;
-    }
-
-    /**
-     * {@return {@link #problem}}
-     *
-     * @deprecated Renamed to {@link #problem}.
-     */
-    @Deprecated(since = "0.3.0")
-    @Override
-    public @Nullable String why() {
-        return why;
     }
 }

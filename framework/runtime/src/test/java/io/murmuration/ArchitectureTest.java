@@ -43,9 +43,9 @@ final class ArchitectureTest {
 
     private static final Pattern CORE_PACKAGE = Pattern.compile("io\\.murmuration\\.core\\.(\\w+)(\\..*)?");
 
-    /** Classes that keep a name from the release in {@code actor}, above the packages that implement them. */
-    private static final DescribedPredicate<HasName> RELEASED_NAMES = HasName.Predicates.nameMatching(
-            Pattern.quote(ACTOR) + "\\.(Folds|Loops|Node|StoredForms|UserCodec|codec\\..+|\\w+Serializer)(\\$.*)?");
+    /** The tools' reader of stored data, which is above the formats and codecs that it uses. */
+    private static final DescribedPredicate<HasName> STORED_FORMS =
+            HasName.Predicates.nameStartingWith(ACTOR + ".StoredForms");
 
     /** The main classes of the framework's four modules, wherever the build puts them: no tests, and no journal. */
     static final class MainClasses implements ImportOption {
@@ -84,10 +84,10 @@ final class ArchitectureTest {
     static final ArchRule actorPackagesDependInOneDirection = Architectures.layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
             .ensureAllClassesAreContainedInArchitectureIgnoring(resideOutsideOfPackage(ACTOR + ".."))
-            .layer("released names")
-            .definedBy(RELEASED_NAMES)
+            .layer("stored forms")
+            .definedBy(STORED_FORMS)
             .layer("messages")
-            .definedBy(resideInAPackage(ACTOR).and(DescribedPredicate.not(RELEASED_NAMES)))
+            .definedBy(resideInAPackage(ACTOR).and(DescribedPredicate.not(STORED_FORMS)))
             .layer("dispatch")
             .definedBy(ACTOR + ".dispatch")
             .layer("memory")
@@ -182,7 +182,7 @@ final class ArchitectureTest {
                     "gateway",
                     "replica",
                     "metrics")
-            .whereLayer("released names")
+            .whereLayer("stored forms")
             .mayNotBeAccessedByAnyLayer();
 
     @ArchTest

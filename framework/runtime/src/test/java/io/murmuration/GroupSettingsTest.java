@@ -24,6 +24,15 @@ class GroupSettingsTest {
         assertThat(settings.mayBootstrap()).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({"unset, true, false", "when-empty, true, false", "once, true, true", "never, false, false"})
+    void readsTheBootstrapMode(String mode, boolean mayBootstrap, boolean once) {
+        GroupSettings settings = with("murmuration.bootstrap-mode = " + mode);
+
+        assertThat(settings.mayBootstrap()).isEqualTo(mayBootstrap);
+        assertThat(settings.bootstrapsOnce()).isEqualTo(once);
+    }
+
     @Test
     void zeroDisablesTheWatchHistory() {
         assertThat(with("").watchBytesMax()).isEqualTo(16 << 20);
@@ -58,7 +67,7 @@ class GroupSettingsTest {
         "murmuration.node = \"\", murmuration.node",
         "murmuration.members = [], murmuration.members",
         "'murmuration.members = [n1, n1]', twice",
-        "murmuration.found = always, when-empty",
+        "murmuration.bootstrap-mode = always, when-empty",
         "murmuration.log-bytes-max = 1 KiB, log-bytes-max",
         "murmuration.watch-bytes-max = 1 KiB, watch-bytes-max",
         "murmuration.watch-bytes-max = 2 GiB, watch-bytes-max",

@@ -49,6 +49,8 @@ final class TidyTest {
 
     private static final Pattern UNFINISHED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME)\\b");
 
+    private static final Pattern HISTORY = Pattern.compile("@(java\\.lang\\.)?[Dd]eprecated\\b|@since\\b");
+
     private static final SourceTree TREE = Sources.TREE;
     private final JavaSources mainSources = Sources.parseMain();
     private final JavaSources testSources = Sources.parseTests();
@@ -154,17 +156,23 @@ final class TidyTest {
 
     @Test
     void containsNoMachineSpecificPath() {
-        assertThat(linesWith(MACHINE_PATH)).isEmpty();
+        assertThat(linesWith(MACHINE_PATH, TREE.files())).isEmpty();
     }
 
     @Test
     void leavesNothingMarkedAsUnfinished() {
-        assertThat(linesWith(UNFINISHED)).isEmpty();
+        assertThat(linesWith(UNFINISHED, TREE.files())).isEmpty();
     }
 
-    private static List<String> linesWith(Pattern pattern) {
+    /** A replaced name is deleted, and the changelog gives the upgrade step. */
+    @Test
+    void deprecatesNothingAndDatesNothing() {
+        assertThat(linesWith(HISTORY, TREE.java(MAIN))).isEmpty();
+    }
+
+    private static List<String> linesWith(Pattern pattern, List<Path> files) {
         List<String> found = new ArrayList<>();
-        for (Path file : TREE.files()) {
+        for (Path file : files) {
             List<String> lines = SourceTree.lines(file);
             for (int i = 0; i < lines.size(); i++) {
                 if (pattern.matcher(lines.get(i)).find()) {

@@ -62,14 +62,9 @@ public record Placement(
      * @param state whether it can host replicas
      * @param replicas the number of shards in which it votes
      * @param leaders the number of shards that it leads
-     * @param unfitToLead whether it is given no leaderships; {@code Replica#explain} on that node says why. Since 0.6.0
+     * @param unfitToLead whether it is given no leaderships; {@code Replica#explain} on that node says why.
      */
-    public record Node(String name, String zone, NodeState state, int replicas, int leaders, boolean unfitToLead) {
-        /** A node that is fit to lead. */
-        public Node(String name, String zone, NodeState state, int replicas, int leaders) {
-            this(name, zone, state, replicas, leaders, false);
-        }
-    }
+    public record Node(String name, String zone, NodeState state, int replicas, int leaders, boolean unfitToLead) {}
 
     /**
      * A shard.

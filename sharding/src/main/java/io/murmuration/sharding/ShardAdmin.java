@@ -31,9 +31,7 @@ public interface ShardAdmin {
      * @return the API
      * @throws IndexOutOfBoundsException if there is no such shard
      */
-    default GroupAdmin shard(int shard) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no admin API for a shard.");
-    }
+    GroupAdmin shard(int shard);
 
     /**
      * Begins to move all replicas off a node. It receives none until {@link #cancelDrain}, even after a restart.
@@ -89,7 +87,5 @@ public interface ShardAdmin {
      * @param timeout how long to wait for all shards together
      * @return what can still hold deleted data, once every member of every shard is done
      */
-    default CompletionStage<PurgeResult> purge(Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot purge.");
-    }
+    CompletionStage<PurgeResult> purge(Duration timeout);
 }

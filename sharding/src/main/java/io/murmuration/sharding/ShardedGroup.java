@@ -8,11 +8,11 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.EntitySchema;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.Partitions;
-import io.murmuration.machine.spi.EntitySchema;
-import io.murmuration.machine.spi.EntityState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <S> the type of one shard's state
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class ShardedGroup<S> {
     /** The highest number of shards. */
     public static final int SHARDS_MAX = 10_000;
@@ -178,23 +177,6 @@ public final class ShardedGroup<S> {
         Map<Class<?>, Function<Object, String>> keys = new HashMap<>(service.keys);
         keys.putAll(schema.queryKeys());
         return new ShardedGroup<>(service.group, service.commands, keys, settings, null, true, false);
-    }
-
-    /**
-     * Defines a sharded service.
-     *
-     * @deprecated Use the method that takes {@link ShardSettings}.
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency
-    public static <S, C> ShardedGroup<S> of(
-            String name,
-            StateMachine<S> machine,
-            Class<C> commands,
-            Function<? super C, String> key,
-            int shards,
-            int replicationFactor) {
-        return of(name, machine, commands, key, new ShardSettings(shards, replicationFactor));
     }
 
     /**

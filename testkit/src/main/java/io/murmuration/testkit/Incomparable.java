@@ -1,6 +1,6 @@
 package io.murmuration.testkit;
 
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * a part makes values with the same contents unequal, so a deterministic state machine can appear to diverge. Searches
  * records, collections, maps and optionals. Has no side effects.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class Incomparable {
     private Incomparable() {}
 

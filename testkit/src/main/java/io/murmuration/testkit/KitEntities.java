@@ -11,8 +11,8 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.InheritedLimits;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.shard.ShardMachine;
 import java.util.ArrayList;
@@ -26,7 +26,6 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** What the test kits do differently for a machine of {@link Entities}. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class KitEntities {
     private KitEntities() {}
 

@@ -32,9 +32,9 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.spi.EntityRefused;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.model.KitWarnings;
 import java.time.Duration;
 import java.util.HashMap;
@@ -49,7 +49,6 @@ import org.jspecify.annotations.Nullable;
  * The production {@link Machine} and its leader's dry runs, without a log or a clock. Each entry is committed at once,
  * at the index and time that the test has chosen. Not thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class KitReplica<S> {
     static final long SESSION = 1;
     static final Members MEMBERS = Members.NONE.withFeatureLevel(FeatureLevel.LATEST);

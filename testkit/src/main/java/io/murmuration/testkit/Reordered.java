@@ -1,7 +1,7 @@
 package io.murmuration.testkit;
 
 import io.murmuration.machine.internal.Cells;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * are not records, and collections wrapped by {@link Collections#unmodifiableMap} and similar methods, are left
  * unchanged.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class Reordered {
     /** The JDK uses one class for small instances and another for the rest. */
     private static final Set<Class<?>> IMMUTABLE_MAPS =

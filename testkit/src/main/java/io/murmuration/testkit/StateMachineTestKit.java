@@ -10,10 +10,10 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CombinedKeys;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.Response;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,7 +79,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <S> the type of the state
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class StateMachineTestKit<S> {
     /** The initial time of the leader's clock. The value is arbitrary. */
     public static final Instant START = Instant.parse("2020-01-01T00:00:00Z");

@@ -14,8 +14,8 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.FoldRules;
-import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * decides what is folded, and two {@link Repetition}s repeat those folds. Of a table of entities, the checks of a fold
  * cover what it reads and writes. Not thread-safe, and unusable once a method has thrown.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class StateMachineTestKitHistory<S> {
     /** This many steps check all earlier folds again. Later ones do so only when the number of folds has doubled. */
     private static final int FULL_CHECKS = 16;

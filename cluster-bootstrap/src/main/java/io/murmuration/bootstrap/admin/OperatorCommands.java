@@ -18,9 +18,9 @@ import io.murmuration.data.PreviewQuery;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.FeedAccess;
 import io.murmuration.machine.internal.FromCaller;
-import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * One request of {@code murmuration send}: it checks, previews or applies a batch of commands of one type. Those of one
  * entity are applied one after the other, and none follows one whose outcome is open.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class OperatorCommands {
     static final int BODY_BYTES_MAX = 4 << 20;
 

@@ -11,11 +11,11 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.SchemaCheck;
 import io.murmuration.machine.internal.StoredSchema;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.shard.ShardGroups;
@@ -29,7 +29,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /** An application's definition with its serializers. It starts no group, and opens no port. Not thread-safe. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class Application implements AutoCloseable {
     private static final String QUIET = """
             pekko.loggers = ["org.apache.pekko.event.Logging$DefaultLogger"]

@@ -22,13 +22,13 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.CellLayout;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.EntityRefused;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.sharding.backup.EntityPlacement;
@@ -60,7 +60,6 @@ import org.jspecify.annotations.Nullable;
  * Builds a backup from items, which it moves to the shards of their entities. Equal input gives equal files. Not
  * thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class BackupBuilder implements Item.Sink, Closeable {
     static final long HEAP_BYTES = 32 << 20;
 

@@ -42,7 +42,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Turns an export into items. Not thread-safe. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class ExportReader {
     private final Application application;
     private final Path file;

@@ -44,7 +44,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the rows of one group of a new backup, and then writes its file. Not thread-safe. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class NewShard {
     /** A plain state is sorted before all rows. */
     private static final byte[] STATE = {};

@@ -19,8 +19,8 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.HeldWork;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.shard.ShardState;
@@ -59,7 +59,6 @@ import org.pcollections.TreePMap;
 import picocli.CommandLine;
 
 /** Moves running services, with commands in flight and lost acknowledgements, and lets them continue. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi
 final class DataMoveTest extends DataFiles {
     private static final List<String> PURSES =
             List.of("ann", "a/b%2F", "\u0000\u0001", "😀\"\n", "sha256:", "x".repeat(256), "bob", "eve");

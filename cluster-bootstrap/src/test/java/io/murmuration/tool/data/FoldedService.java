@@ -31,9 +31,9 @@ import io.murmuration.core.model.table.TableWriter;
 import io.murmuration.data.BackupRows;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.StoredSchema;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
 import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.sharding.shard.ShardGroups;
@@ -52,7 +52,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /** Applies entries to the production state of each shard, and delivers their commands when a test says so. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi
 final class FoldedService {
     final Layout layout;
     final List<AppliedState<?>> shards = new ArrayList<>();

@@ -27,7 +27,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Adopts, changes and drops a partition rule. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi
 final class PartitionMoveTest extends DataFiles {
     private static final Map<String, Application> RELEASES = Map.of(
             "none", start(Tenants.machine(Partitions.NONE, false)),

@@ -9,6 +9,7 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +24,6 @@ import org.pcollections.TreePMap;
  * The state machine of the released data with timers, effects and idempotency keys, as one group or as a sharded
  * service. The class and component names are in the stored data: never change them or what a fold returns.
  */
-@SuppressWarnings("deprecation") // also runs on the releases
 record Accounts(TreePMap<String, Long> balances, List<Event> history) {
     static final String SERVICE = "purses";
     static final int SHARDS = 3;
@@ -84,7 +84,7 @@ record Accounts(TreePMap<String, Long> balances, List<Event> history) {
                 .emitting(Credit.class)
                 .covering(Change.class, Read.class)
                 .observed(observer);
-        return ShardedGroup.of(SERVICE, machine, Change.class, Change::account, SHARDS, 2)
+        return ShardedGroup.of(SERVICE, machine, Change.class, Change::account, new ShardSettings(SHARDS, 2))
                 .handling(Letter.class, post);
     }
 

@@ -17,7 +17,6 @@ import java.util.concurrent.CompletionException;
  * Writes the data directories of three nodes, and the state that they hold, into the directory named by its argument.
  * It runs on the release's classes. n1 and n2 end as in a crash; n3 has installed a snapshot and shuts down gracefully.
  */
-@SuppressWarnings("deprecation") // also runs on the releases
 final class FixtureWriter {
     static final String STATE = "state.txt";
     static final BankCommand.Deposit FIRST_DEPOSIT = new BankCommand.Deposit("alice", 1_000_000, "first");
@@ -41,17 +40,17 @@ final class FixtureWriter {
         for (Replica<?> group : List.of(n1.compacted(), n2.compacted(), n1.bank(), n2.bank())) {
             long applied =
                     join(group.readIndexed(state -> true, FixtureNode.TIMEOUT)).index();
-            group.requestSnapshot();
+            group.admin().requestSnapshot();
             await().atMost(FixtureNode.TIMEOUT).until(() -> join(group.status()).snapshot() >= applied);
         }
         write(n1, 40, 50);
 
         n3 = FixtureNode.start("n3", addresses, data);
         write(n3, 50, 55);
-        join(n1.replayed().members().remove("n3"));
-        join(n1.replayed().members().add("n3"));
+        join(n1.replayed().admin().members().remove("n3"));
+        join(n1.replayed().admin().members().add("n3"));
         for (String leader : List.of("n1", "n2")) {
-            join(n1.compacted().transferLeadership(leader));
+            join(n1.compacted().admin().transferLeadership(leader, FixtureNode.TIMEOUT));
         }
         write(n2, 55, 60);
 

@@ -6,6 +6,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +21,6 @@ import org.pcollections.TreePMap;
  *
  * @param done each step that was applied, by log index
  */
-@SuppressWarnings("deprecation") // also runs on the releases
 record Jobs(TreePMap<Long, Finish> done) {
     static final String GROUP = "plain";
     static final String SERVICE = "sharded";
@@ -66,7 +66,7 @@ record Jobs(TreePMap<Long, Finish> done) {
     }
 
     static ShardedGroup<Jobs> service() {
-        return ShardedGroup.of(SERVICE, machine(true), Change.class, Change::key, SHARDS, 3)
+        return ShardedGroup.of(SERVICE, machine(true), Change.class, Change::key, new ShardSettings(SHARDS, 3))
                 .handling(Work.class, (work, delivery) -> perform(work));
     }
 

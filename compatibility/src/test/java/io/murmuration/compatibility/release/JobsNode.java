@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  * on any build since. With the system property {@link #ENTITIES}, it also runs {@link EntityJobs}, and with
  * {@link #TABLES} {@link TableJobs}.
  */
-@SuppressWarnings("deprecation") // also runs on the releases
 record JobsNode(Murmuration murmuration, List<Target> targets, ShardedService service) {
     static final String ENTITIES = "jobs.entities";
     static final String TABLES = "jobs.tables";
@@ -87,11 +86,12 @@ record JobsNode(Murmuration murmuration, List<Target> targets, ShardedService se
             case "pause" -> service.admin().pauseDeliveries(pauseId(words[1]), Duration.ofHours(1), TIMEOUT);
             case "resume" -> service.admin().resumeDeliveries(pauseId(words[1]), TIMEOUT);
             case "status" -> onEachReplica(Replica::status);
-            case "snapshot" -> onEachReplica(replica -> replica.snapshot(TIMEOUT));
-            case "lead" -> onEachReplica(replica -> replica.transferLeadership(words[1], TIMEOUT));
+            case "snapshot" -> onEachReplica(replica -> replica.admin().snapshot(TIMEOUT));
+            case "lead" -> onEachReplica(replica -> replica.admin().transferLeadership(words[1], TIMEOUT));
             case "verify" ->
-                onEachReplica(replica ->
-                        replica.verify(TIMEOUT).thenApply(result -> result.differing() + " " + result.unanswered()));
+                onEachReplica(replica -> replica.admin()
+                        .verify(TIMEOUT)
+                        .thenApply(result -> result.differing() + " " + result.unanswered()));
             default -> throw new IllegalArgumentException("Unknown request " + words[0]);
         };
     }

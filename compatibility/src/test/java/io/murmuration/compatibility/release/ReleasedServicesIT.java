@@ -212,7 +212,7 @@ final class ReleasedServicesIT {
 
     /** No group may start anew in place of one that cannot be read. */
     private void start(Path data) {
-        cluster = new FixtureCluster(data, NAMES, name -> List.of("-Dmurmuration.found=never"));
+        cluster = new FixtureCluster(data, NAMES, name -> List.of("-Dmurmuration.bootstrap-mode=never"));
     }
 
     private GroupClient startGroup(int version) {

@@ -44,7 +44,6 @@ import org.awaitility.Awaitility;
  * <p>The work of the round "snapshot" is in the backups and in each replica's snapshot. That of the round "tail" is
  * only in the logs.
  */
-@SuppressWarnings("deprecation") // also runs on the releases
 final class ServicesWriter {
     static final String GROUP = "accounts";
     static final String RECOVERED = "recovered";
@@ -91,7 +90,7 @@ final class ServicesWriter {
             writeKeys(node.start(Accounts.group(RECOVERED, 1, Accounts::sign)), data);
             Replica<Accounts> original = node.start(Accounts.group(RESTORED, 1, Accounts::sign));
             writeKeys(original, data);
-            join(join(original.backup(TIMEOUT)).source().runWith(FileIO.toPath(backup), node.system()));
+            join(join(original.admin().backup(TIMEOUT)).source().runWith(FileIO.toPath(backup), node.system()));
         }
         murmuration("recover", "--data-dir", data.resolve("n1"), "--group", RECOVERED, "--confirm", RECOVERED);
         murmuration("restore", backup, "--data-dir", data.resolve("n2"), "--node", "n2", "--members", "n2");
@@ -101,7 +100,7 @@ final class ServicesWriter {
     private static void writeKeys(Replica<Accounts> group, Path data) throws IOException {
         AccountsScript script = new AccountsScript(group);
         script.book("snapshot");
-        join(group.snapshot(TIMEOUT));
+        join(group.admin().snapshot(TIMEOUT));
         script.book("tail");
         script.recording(AccountsScript.read(group), Map.of()).write(data, group.group());
     }
@@ -157,7 +156,7 @@ final class ServicesWriter {
 
     private void snapshot(String group) {
         cluster.replicas(group).stream()
-                .map(replica -> replica.snapshot(TIMEOUT))
+                .map(replica -> replica.admin().snapshot(TIMEOUT))
                 .toList()
                 .forEach(FixtureNode::join);
     }
@@ -219,7 +218,7 @@ final class ServicesWriter {
         replicas.remove(stalled);
         script.sendPending(sender, UNCONFIRMED);
         await().until(() -> unconfirmedAppliedBy.size() == service.definition().replicationFactor());
-        replicas.forEach(follower -> join(follower.snapshot(TIMEOUT)));
+        replicas.forEach(follower -> join(follower.admin().snapshot(TIMEOUT)));
     }
 
     private void folded(String node, Command<?> command) {

@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -113,11 +114,10 @@ record Warehouse(Map<String, Lot> lots, List<String> history) {
         return lines;
     }
 
-    @SuppressWarnings("deprecation") // the released logs were folded with random()
     private Applied<Warehouse, Long> next(Map<String, Lot> nextLots, String command, Meta meta) {
         List<String> lines = new ArrayList<>(history);
         lines.add(meta.index() + "@" + meta.term() + " " + meta.time() + " " + meta.elapsed() + " "
-                + meta.random().nextInt() + " " + command);
+                + new Random(meta.index() * 0x9E3779B97F4A7C15L ^ meta.term()).nextInt() + " " + command);
         return Applied.of(new Warehouse(nextLots, lines), meta.index());
     }
 }

@@ -3,8 +3,8 @@ package io.murmuration.compatibility.samples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kinds;
-import io.murmuration.machine.spi.EntityState;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -71,7 +71,6 @@ final class SampleMachines {
         return all;
     }
 
-    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     private static List<String> initialTypes(StateMachine<?> machine) {
         Object[] initials = machine.initial() instanceof EntityState<?> entities
                 ? Kinds.of(entities.schema()).initials()

@@ -20,7 +20,7 @@ public sealed interface Action {
      * @param key identifies the timer within the group
      * @param delay the time until the command is applied, measured in {@link Meta#elapsed}
      * @param command the command
-     * @param at the {@link Meta#clock} from which it is applied, in place of the delay; or null (since 0.6.0)
+     * @param at the {@link Meta#clock} from which it is applied, in place of the delay; or null
      */
     record Schedule(
             String key,

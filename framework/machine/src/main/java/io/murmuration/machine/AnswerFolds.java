@@ -1,6 +1,7 @@
 package io.murmuration.machine;
 
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.InvalidKeys;
@@ -10,13 +11,11 @@ import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Response;
-import io.murmuration.machine.spi.EntityState;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
 /** The folds of requests and their answers. Replay depends on all of this. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class AnswerFolds {
     private AnswerFolds() {}
 

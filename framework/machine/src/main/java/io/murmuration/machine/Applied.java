@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param state the next state
  * @param reply the reply, or null if the command was rejected or the fold replied null
  * @param reason why the command was rejected, or null if it was not
- * @param rejection the value of a typed rejection, or null (since 0.2.0)
- * @param actions the changes to timers and effects, in order (since 0.2.0)
+ * @param rejection the value of a typed rejection, or null
+ * @param actions the changes to timers and effects, in order
  * @param <S> the type of the state
  * @param <R> the type of the reply
  */

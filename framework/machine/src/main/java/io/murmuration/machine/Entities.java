@@ -60,18 +60,14 @@ public interface Entities<E> {
      * @param type their type
      * @param <K> their type
      */
-    default <K> Entities<K> kind(String name, Class<K> type) {
-        throw new UnsupportedOperationException("These entities have no kinds.");
-    }
+    <K> Entities<K> kind(String name, Class<K> type);
 
     /**
      * {@return the rows of an entity, as a query reads them}
      *
      * @param key the entity's key
      */
-    default Rows rowsOf(String key) {
-        throw new UnsupportedOperationException("These entities have no rows.");
-    }
+    Rows rowsOf(String key);
 
     /**
      * {@return the first rows in a range, from all entities}
@@ -79,7 +75,5 @@ public interface Entities<E> {
      * @param range a whole table, or a range of an index
      * @param <T> the type of a row
      */
-    default <T> RowPage<T> rows(RowRange<T> range) {
-        throw new UnsupportedOperationException("These entities have no rows.");
-    }
+    <T> RowPage<T> rows(RowRange<T> range);
 }

@@ -1,6 +1,8 @@
 package io.murmuration.machine;
 
 import io.murmuration.machine.internal.CallTargets;
+import io.murmuration.machine.internal.EntitySchema;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.IndexSpec;
 import io.murmuration.machine.internal.KeyedQuery;
 import io.murmuration.machine.internal.Kind;
@@ -11,8 +13,6 @@ import io.murmuration.machine.internal.PageSource;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.TableSpec;
-import io.murmuration.machine.spi.EntitySchema;
-import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +31,6 @@ import java.util.stream.Stream;
  *
  * @param <E> the type of an entity
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class EntityBuilder<E> {
     private final E initial;
     private final Class<?> commands;

@@ -5,6 +5,9 @@ import io.murmuration.machine.internal.Calls;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.EntityRows;
 import io.murmuration.machine.internal.EntityRows.OnRejection;
+import io.murmuration.machine.internal.EntitySchema;
+import io.murmuration.machine.internal.EntityState;
+import io.murmuration.machine.internal.EntityTable;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.HandledRejections;
 import io.murmuration.machine.internal.Incarnations;
@@ -16,16 +19,12 @@ import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.internal.TimerKey;
-import io.murmuration.machine.spi.EntitySchema;
-import io.murmuration.machine.spi.EntityState;
-import io.murmuration.machine.spi.EntityTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the fold of one entity to the table. Replay depends on all of this, including the texts and timer keys. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>, C, R>, CallTargets.Fold {
     @Override
     public Applied<Entities<E>, R> apply(Entities<E> entities, C command, Meta meta) {

@@ -1,13 +1,12 @@
 package io.murmuration.machine;
 
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
+import io.murmuration.machine.internal.EntityTable;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.Response;
-import io.murmuration.machine.spi.EntityState;
-import io.murmuration.machine.spi.EntityTable;
 
 /** What the leader logs about the folds of entities. The text before the parenthesis limits how often it does. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class FoldWarnings {
     private FoldWarnings() {}
 

@@ -53,9 +53,7 @@ public interface Index<T, V> {
      * {@return this index, ordered by {@linkplain EntityBuilder#partitionedAt partition} before value} Read it with
      * {@link RowRange#in}. It is another index than the one without this call, so a running service builds it again.
      */
-    default Index<T, V> perPartition() {
-        throw new UnsupportedOperationException("Create indices with Index.of or Table.index.");
-    }
+    Index<T, V> perPartition();
 
     /** {@return all rows that have a value} */
     RowRange<T> all();

@@ -13,11 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param retention how long idempotency keys are kept
  * @param version the highest machine version that these folds implement
  * @param upgrade creates the command that is applied when the version rises, or null if there is none
- * @param entities whether the state is {@link Entities} (since 0.3.0)
- * @param limitsKeyBytes whether the machine has set the retention's size, so that a disk does not raise it (since
- *     0.4.0)
- * @param refusesKeys whether a new key is refused when it would drop another early (since 0.4.0)
- * @param publishing the type and retention of events, or null if the machine has no feed (since 0.4.0)
+ * @param entities whether the state is {@link Entities}
+ * @param limitsKeyBytes whether the machine has set the retention's size, so that a disk does not raise it
+ * @param refusesKeys whether a new key is refused when it would drop another early
+ * @param publishing the type and retention of events, or null if the machine has no feed
  */
 public record MachineOptions(
         boolean rejectsOnException,
@@ -34,58 +33,6 @@ public record MachineOptions(
     /** Copies the list. */
     public MachineOptions {
         effects = List.copyOf(effects);
-    }
-
-    /**
-     * Creates the options of a machine that never refuses idempotency keys.
-     *
-     * @param rejectsOnException whether an exception in a fold rejects its command
-     * @param effects the classes of the effects
-     * @param backlog the limit of undelivered effects
-     * @param retention how long idempotency keys are kept
-     * @param version the highest machine version
-     * @param upgrade creates the command of a migration, or null
-     * @param entities whether the state is {@link Entities}
-     */
-    public MachineOptions(
-            boolean rejectsOnException,
-            List<Class<?>> effects,
-            Backlog backlog,
-            Retention retention,
-            int version,
-            @Nullable Upgrade upgrade,
-            boolean entities) {
-        this(
-                rejectsOnException,
-                effects,
-                backlog,
-                retention,
-                version,
-                upgrade,
-                entities,
-                !Retention.DEFAULT.equals(retention),
-                false,
-                null);
-    }
-
-    /**
-     * Creates the options of a machine without entities.
-     *
-     * @param rejectsOnException whether an exception in a fold rejects its command
-     * @param effects the classes of the effects
-     * @param backlog the limit of undelivered effects
-     * @param retention how long idempotency keys are kept
-     * @param version the highest machine version
-     * @param upgrade creates the command of a migration, or null
-     */
-    public MachineOptions(
-            boolean rejectsOnException,
-            List<Class<?>> effects,
-            Backlog backlog,
-            Retention retention,
-            int version,
-            @Nullable Upgrade upgrade) {
-        this(rejectsOnException, effects, backlog, retention, version, upgrade, false);
     }
 
     /** {@return whether the leader folds each command once before it logs it, so that it can still refuse it} */

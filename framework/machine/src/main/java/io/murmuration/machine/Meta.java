@@ -24,15 +24,14 @@ import java.util.UUID;
  *     stalls after a clock was ahead. {@link #clock()} does not
  * @param elapsed the sum of the steps of the leaders' clocks, each capped at 10 s. Use it for expiry: a clock that
  *     jumps ahead can neither expire everything at once nor suspend expiry after it is set back
- * @param group the random id of the group that logged the entry; a restored or recovered group has a new one (since
- *     0.2.0)
- * @param version the machine version that is active at this entry; 0 until one is activated (since 0.2.0)
+ * @param group the random id of the group that logged the entry; a restored or recovered group has a new one
+ * @param version the machine version that is active at this entry; 0 until one is activated
  * @param stamp the leader's clock in milliseconds, or 0 below feature level 4 and in streams. Sharding tells the
- *     histories of a shard apart by it. In a fold, use {@link #clock()} (since 0.3.0)
+ *     histories of a shard apart by it. In a fold, use {@link #clock()}
  * @param caller the authenticated name under which an HTTP API has sent the command, also in the folds that it calls.
- *     It is empty for timers, sent commands, answers and Java clients, and below feature level 7 (since 0.5.0)
+ *     It is empty for timers, sent commands, answers and Java clients, and below feature level 7
  * @param step 0 in the entry's own fold, and counts from 1 in those that it {@linkplain Rows#call calls}. Each step has
- *     its own ids and random numbers (since 0.5.0)
+ *     its own ids and random numbers
  */
 public record Meta(
         long index,
@@ -148,20 +147,6 @@ public record Meta(
      */
     public Random newRandom() {
         return new EntryRandom(group, index, term, step);
-    }
-
-    /**
-     * Returns a new random number generator that is seeded from the index and the term. Each call restarts the same
-     * sequence.
-     *
-     * @return a generator that produces the same numbers on every node
-     * @deprecated All groups get the same sequences, so the shards of a service draw the same numbers. Use
-     *     {@link #newRandom()}. A fold that has run in production must switch with a new {@link #version()}, or its log
-     *     replays differently.
-     */
-    @Deprecated(since = "0.3.0")
-    public Random random() {
-        return step > 0 ? newRandom() : new Random(index * 0x9E3779B97F4A7C15L ^ term);
     }
 
     @Override

@@ -19,9 +19,7 @@ public interface RowRange<T> {
      *
      * @param partition the part of the keys before the {@linkplain EntityBuilder#partitionedAt separator}
      */
-    default RowRange<T> in(String partition) {
-        throw new UnsupportedOperationException("Create ranges with the methods of Table or Index.");
-    }
+    RowRange<T> in(String partition);
 
     /**
      * {@return this range with another page size}

@@ -40,9 +40,7 @@ public interface Rows {
      *     stops after 64 MiB of rows
      * @return the count, which includes this fold's changes to rows
      */
-    default RowCount count(RowRange<?> range, int limit) {
-        throw new UnsupportedOperationException("These rows cannot be counted.");
-    }
+    RowCount count(RowRange<?> range, int limit);
 
     /**
      * {@return whether an index can be read} That is false until one that was {@linkplain Index#addedIn added} is built
@@ -87,9 +85,7 @@ public interface Rows {
      * @param <R> the type of the reply
      * @return the reply or the rejection
      */
-    default <R> Answer<R> call(Command<R> command) {
-        throw new UnsupportedOperationException("These rows cannot reach other entities.");
-    }
+    <R> Answer<R> call(Command<R> command);
 
     /**
      * Like {@link #call}, but a rejection undoes only this call, with all that it has called. This fold goes on from
@@ -103,9 +99,7 @@ public interface Rows {
      * @param <R> the type of the reply
      * @return the reply or the rejection
      */
-    default <R> Answer<R> tryCall(Command<R> command) {
-        throw new UnsupportedOperationException("These rows cannot reach other entities.");
-    }
+    <R> Answer<R> tryCall(Command<R> command);
 
     /**
      * Answers a query of the same partition from the state that this fold or query sees.
@@ -115,23 +109,21 @@ public interface Rows {
      * @param <R> the type of the reply
      * @return the reply
      */
-    default <R> R query(Query<R> query) {
-        throw new UnsupportedOperationException("These rows cannot reach other entities.");
-    }
+    <R> R query(Query<R> query);
 
     /**
      * Keeps all of this fold's changes to rows even if it rejects its command, like its entity and its actions. Below
      * feature level 7, a command that depends on this is refused. It has no effect in a fold that is called, or has
      * {@linkplain #call called} a command.
      */
-    default void keepOnRejection() {}
+    void keepOnRejection();
 
     /**
      * Confirms that a rejection discards this fold's changes to rows, as it does by default. Without this call or
      * {@link #keepOnRejection}, the leader warns if such a rejection has actions or changes the entity. The last of
      * these calls counts.
      */
-    default void discardOnRejection() {}
+    void discardOnRejection();
 
     /**
      * A {@link io.murmuration.machine.Fold} that also receives its entity's rows.

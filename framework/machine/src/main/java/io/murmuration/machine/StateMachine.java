@@ -1,8 +1,8 @@
 package io.murmuration.machine;
 
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.Request;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.MachineSpi;
 import io.murmuration.machine.spi.Relayed;
 import java.lang.reflect.Modifier;
@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <S> the type of the state, an immutable value
  */
-@SuppressWarnings({"InlineMeSuggester", "deprecation"}) // @InlineMe would add a dependency; EntityState is internal
 public final class StateMachine<S> {
     private final S initial;
     private final Map<Class<?>, Fold<S, Object, Object>> folds;
@@ -237,66 +236,6 @@ public final class StateMachine<S> {
     /** {@return the operations for libraries that run this machine, or build on it} */
     public MachineSpi<S> spi() {
         return spi;
-    }
-
-    /**
-     * Builds a state machine around this one.
-     *
-     * @deprecated Use {@link #spi}.
-     */
-    @Deprecated(since = "0.3.0")
-    public <T> StateMachine<T> derive(Function<StateMachine<S>, StateMachine<T>> definition) {
-        return spi().derive(definition);
-    }
-
-    /**
-     * Returns a copy with another initial state.
-     *
-     * @deprecated Use {@link #spi}.
-     */
-    @Deprecated(since = "0.3.0")
-    public StateMachine<S> startingAt(S state) {
-        return spi().startingAt(state);
-    }
-
-    /**
-     * Returns a copy that reports to no observer.
-     *
-     * @deprecated Use {@link #spi}.
-     */
-    @Deprecated(since = "0.3.0")
-    public StateMachine<S> unobserved() {
-        return spi().unobserved();
-    }
-
-    /**
-     * Returns the machine that the builder returned.
-     *
-     * @deprecated Use {@link #spi}.
-     */
-    @Deprecated(since = "0.3.0")
-    public StateMachine<S> origin() {
-        return spi().origin();
-    }
-
-    /**
-     * Returns the relayed command types.
-     *
-     * @deprecated Use {@link #spi}.
-     */
-    @Deprecated(since = "0.3.0")
-    public List<Class<?>> relayed() {
-        return spi().relayed();
-    }
-
-    /**
-     * Returns whether a command replies {@code Void}.
-     *
-     * @deprecated Use {@link #spi}.
-     */
-    @Deprecated(since = "0.3.0")
-    public boolean repliesVoid(Command<?> command) {
-        return spi().repliesVoid(command);
     }
 
     private final class Spi implements MachineSpi<S>, PageQuery.Source {
@@ -515,16 +454,6 @@ public final class StateMachine<S> {
                 relayed.addAll(commands);
                 return emitting(carrier);
             };
-        }
-
-        /**
-         * Declares a relayed effect.
-         *
-         * @deprecated Use {@link #spi}.
-         */
-        @Deprecated(since = "0.3.0")
-        public Builder<S> relaying(Class<?> carrier, Collection<Class<?>> commands) {
-            return spi().relaying(carrier, commands);
         }
 
         /**

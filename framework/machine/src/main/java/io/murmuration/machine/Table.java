@@ -34,9 +34,7 @@ public interface Table<T> {
      *
      * @param storedName its first name, also after further renames
      */
-    default Table<T> formerly(String storedName) {
-        throw new UnsupportedOperationException("Create a table with Table.of.");
-    }
+    Table<T> formerly(String storedName);
 
     /**
      * {@return an index of this table, to be declared with {@link EntityBuilder#index}}

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.spi.EntityRefused;
-import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -100,7 +100,6 @@ final class RowsTest {
         return all;
     }
 
-    @SuppressWarnings("deprecation")
     private int cells() {
         List<Cells.Cell> all = new ArrayList<>();
         ((Cells) ((EntityState<?>) state).table()).scan(new byte[0], CellKeys.end(), false, all::add);
@@ -301,7 +300,6 @@ final class RowsTest {
         assertThatThrownBy(() -> state.rows(LATE.all())).hasMessageContaining("has been removed");
     }
 
-    @SuppressWarnings("deprecation")
     private void deploy(EntityBuilder<Long> release) {
         machine = release.build();
         state = ((EntityState<Long>) machine.initial()).with(((EntityState<Long>) state).table());
@@ -322,7 +320,6 @@ final class RowsTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
     void aFoldPastALimitIsRefusedEvenIfItCatchesTheException() {
         fill("a", 1_000);
         Map.<String, Consumer<Rows>>of(

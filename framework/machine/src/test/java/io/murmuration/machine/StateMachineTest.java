@@ -7,10 +7,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StateMachineTest {
     private static final Meta META = new Meta(7, 2, Instant.ofEpochMilli(1), Duration.ZERO);
@@ -178,16 +181,21 @@ class StateMachineTest {
         assertThat(meta.newRandom().nextLong()).isEqualTo(7971713897621434599L);
     }
 
-    @Test
-    @SuppressWarnings("deprecation") // released behaviour
-    void randomnessComesFromTheEntryAlone() {
-        Meta same = new Meta(7, 2, Instant.EPOCH, Duration.ofDays(1));
-        Meta next = new Meta(8, 2, Instant.EPOCH, Duration.ofDays(1));
+    /** The numbers are those that 0.6.0 gave to folds from {@code Meta.random()}, on which their logs depend. */
+    @ParameterizedTest
+    @CsvSource({
+        "1, 1, 0, -3281760442914544405, 676",
+        "7, 2, 0, -7839325803092843282, 218",
+        "9000000000, 41, 0, -9119202042506812524, 762",
+        "7, 2, 3, -4427839982155264460, 224"
+    })
+    void aFoldCanDrawTheNumbersOfItsOldLog(long index, long term, int step, long first, int second) {
+        Meta meta = new Meta(index, term, Instant.EPOCH, Duration.ZERO, new UUID(5, 6), 0, 0, Optional.empty(), step);
 
-        List<Long> numbers = META.random().longs(5).boxed().toList();
+        Random random =
+                meta.step() > 0 ? meta.newRandom() : new Random(meta.index() * 0x9E3779B97F4A7C15L ^ meta.term());
 
-        assertThat(same.random().longs(5).boxed()).isEqualTo(numbers).hasSize(5);
-        assertThat(META.random().longs(5).boxed()).isEqualTo(numbers);
-        assertThat(next.random().longs(5).boxed()).isNotEqualTo(numbers);
+        assertThat(random.nextLong()).isEqualTo(first);
+        assertThat(random.nextInt(1_000)).isEqualTo(second);
     }
 }

@@ -10,7 +10,7 @@ import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.EncodedState;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.TypeVariable;
@@ -28,7 +28,6 @@ import java.util.stream.Stream;
  *
  * @param own this release's initial entity, in its wrappers
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 record FormerInitial(Object own, CborSerializer cbor) {
 
     /** Returns the stored wrappers around this release's initial entity, or throws {@code failure}. */

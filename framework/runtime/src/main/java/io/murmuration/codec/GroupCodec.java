@@ -33,10 +33,10 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.ApplicationErrors;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.TypeHistory;
-import io.murmuration.machine.spi.EntityState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -69,8 +69,7 @@ import org.slf4j.LoggerFactory;
  * the group's own types are encoded or decoded, so bytes cannot cause a class to be loaded. Each encoded value is
  * decoded and compared, and rejected if it would change. Thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
-public class GroupCodec implements Codec {
+public final class GroupCodec implements Codec {
     /**
      * The manifest suffix of a command in the tagged encoding. A leader on an older build rejects it as an unknown
      * type.
@@ -161,40 +160,6 @@ public class GroupCodec implements Codec {
         replyTypes = new ReplyTypes(cbor.mapper().getTypeFactory());
 
         escapedText = bound.contains(String.class) ? cbor.form(cbor.mapper().constructType(String.class)) : null;
-    }
-
-    /** Copies a checked codec, for the subclass under the released name. */
-    protected GroupCodec(GroupCodec other) {
-        bindings = other.bindings;
-        serialization = other.serialization;
-        cbor = other.cbor;
-        byClass.putAll(other.byClass);
-        byDeclaration.putAll(other.byDeclaration);
-        wrapped.addAll(other.wrapped);
-        wrappers = other.wrappers;
-        manifests = other.manifests;
-        fingerprints = other.fingerprints;
-        bound.addAll(other.bound);
-        serializers.addAll(other.serializers);
-        replyShape = other.replyShape;
-        actionShape = other.actionShape;
-        typeParts = other.typeParts;
-        typeShapes = other.typeShapes;
-        retired = other.retired;
-        droppable = other.droppable;
-        stateTypes = other.stateTypes;
-        parts = other.parts;
-        valueForms = other.valueForms;
-        entities = other.entities;
-        ofDefinition = other.ofDefinition;
-        replyTypes = other.replyTypes;
-        migrationSamples = other.migrationSamples;
-        releaseFacts = other.releaseFacts;
-        decodingDigest = other.decodingDigest;
-        numbers = other.numbers;
-        formerInitial = other.formerInitial;
-        release = other.release;
-        escapedText = other.escapedText;
     }
 
     /**

@@ -12,9 +12,9 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.BareNumbers;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.RequestOrAnswer;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
 import io.murmuration.machine.spi.StateWrapper;
 import java.lang.reflect.Modifier;
@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * state. Each type is stored with a description of where it was found, for error messages. Mutable while the group
  * starts.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class GroupTypes {
     /** Abstract types of the JDK whose encoded form determines their class. */
     private static final Set<Class<?>> ABSTRACT_VALUES =

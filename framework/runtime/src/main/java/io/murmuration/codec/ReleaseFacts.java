@@ -13,11 +13,11 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.ApplicationErrors;
+import io.murmuration.machine.internal.EntitySchema;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.StoredSchema;
-import io.murmuration.machine.spi.EntitySchema;
-import io.murmuration.machine.spi.EntityState;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +49,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param items the fields of each item, by its topic, a space and its name
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record ReleaseFacts(Map<String, List<String>> items) {
     /**
      * They share a log entry with the description. Beyond this size, samples are abridged, and then topics left out,

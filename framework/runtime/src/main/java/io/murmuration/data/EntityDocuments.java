@@ -17,10 +17,10 @@ import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.CellLayout;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.TimerKey;
-import io.murmuration.machine.spi.EntityState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,7 +33,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Answers one {@link EntityQuery} as JSON, on the Machine's thread and with bounded work. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class EntityDocuments {
     /** A list ends once its items have this size. */
     private static final int LIST_BYTES = 16 << 10;

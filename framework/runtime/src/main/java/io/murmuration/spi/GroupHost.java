@@ -33,9 +33,7 @@ public interface GroupHost {
      * the only initial member and {@code murmuration.bootstrap-mode} is not set, it first listens for a few seconds,
      * and asks the nodes that contact it whether they have the group.
      */
-    default <S> Replica<S> startGrowing(Group<S> group, Supplier<Collection<String>> contacts) {
-        return start(group, contacts);
-    }
+    <S> Replica<S> startGrowing(Group<S> group, Supplier<Collection<String>> contacts);
 
     /**
      * Creates a group like {@link Murmuration#create(Group)}, with its own initial members instead of
@@ -104,50 +102,44 @@ public interface GroupHost {
     void supersede(Replica<?> replica, String groupId, String successorId, List<String> nodes);
 
     /** {@return the node's observer of calls at this moment, or null while they are not observed} */
-    default @Nullable CallObserver observer() {
-        return null;
-    }
+    @Nullable
+    CallObserver observer();
 
     /**
      * Keeps the replicas and clients of a group that start from now on from observing their calls. Use it if the
      * application does not call them directly, and report its calls to the {@link #observer}.
      */
-    default void excludeFromObservation(String group) {}
+    void excludeFromObservation(String group);
 
     /**
      * Sets whether this node keeps a group from raising its feature level or machine version, whether or not its
      * replica is running yet. A group still activates the level that it needs to work at all.
      */
-    default void holdActivation(String group, boolean held) {}
+    void holdActivation(String group, boolean held);
 
     /**
      * Sets the message of the finding {@code NO_REDUNDANCY} that this node's replica of a group reports, or ends that
      * finding with null.
      */
-    default void reportNoRedundancy(String group, @Nullable String message) {}
+    void reportNoRedundancy(String group, @Nullable String message);
 
     /** {@return whether this node reports that it is starved of CPU, so that it should not be given leaderships} */
-    default boolean isStarved() {
-        return false;
-    }
+    boolean isStarved();
 
     /**
      * {@return whether this node should be given leaderships} It should not while it is starved, while its disk is
      * full, or for a while after it has stalled as a leader.
      */
-    default boolean isFitToLead() {
-        return !isStarved();
-    }
+    boolean isFitToLead();
 
     /** {@return the memory for HTTP bodies, or null if this node has no budget for them} */
-    default @Nullable HttpMemory httpMemory() {
-        return null;
-    }
+    @Nullable
+    HttpMemory httpMemory();
 
     /**
      * Checks the settings that a replica of this group needs, for code that starts it later in the background.
      *
      * @throws IllegalArgumentException if {@link #join} would refuse the group for its types or this node's settings
      */
-    default void requireStartable(Group<?> group) {}
+    void requireStartable(Group<?> group);
 }

@@ -17,7 +17,7 @@ import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.spi.KeyTree;
+import io.murmuration.machine.internal.KeyTree;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,7 +31,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A replica's table encodes each entity with the group's codec. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 class EntityEncodingTest {
     private static final Meta META = new Meta(1, 1, Instant.EPOCH, Duration.ZERO);
 

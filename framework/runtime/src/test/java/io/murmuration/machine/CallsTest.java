@@ -15,9 +15,9 @@ import io.murmuration.machine.ScriptedEntities.Read;
 import io.murmuration.machine.ScriptedEntities.Run;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.RequestOrAnswer;
-import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -245,16 +245,12 @@ final class CallsTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // Meta.random
     void eachStepHasItsOwnIdsAndRandomNumbers() {
         script.run(calling(ADD, new Run("b", calling(ADD, idle("c"))), idle("b")));
         assertThat(script.metas).map(Meta::step).containsExactly(0, 1, 2, 3);
         assertThat(script.metas.stream()
                         .<Object>flatMap(meta -> Stream.of(
-                                meta.id(),
-                                meta.id(1),
-                                meta.newRandom().nextLong(),
-                                meta.random().nextInt())))
+                                meta.id(), meta.id(1), meta.newRandom().nextLong())))
                 .doesNotHaveDuplicates();
     }
 
@@ -342,7 +338,6 @@ final class CallsTest {
         assertThat(script.state.find("b")).contains(1L);
     }
 
-    @SuppressWarnings("deprecation") // the entity types of machine.spi
     private static List<String> cellsOf(ScriptedEntities entities) {
         List<String> all = new ArrayList<>();
         Cells cells = (Cells) ((EntityState<Long>) entities.state).table();

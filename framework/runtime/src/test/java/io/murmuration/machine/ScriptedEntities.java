@@ -2,10 +2,10 @@ package io.murmuration.machine;
 
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
+import io.murmuration.machine.internal.EntityTable;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.RequestOrAnswer;
-import io.murmuration.machine.spi.EntityState;
-import io.murmuration.machine.spi.EntityTable;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /** A machine of two kinds as plain Java, whose commands carry their folds. Its table acts like that of a dry run. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi
 final class ScriptedEntities {
     static final Table<Integer> NUMBERS = Table.of("numbers", Integer.class);
     static final Index<Integer, Integer> VALUE = NUMBERS.index("value", number -> number);

@@ -3,8 +3,8 @@ package io.murmuration.sharding.backup;
 import io.murmuration.codec.SampleCommand;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.internal.ApplicationErrors;
-import io.murmuration.machine.spi.EntitySchema;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntitySchema;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.util.Comparator;
@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * Tries out whether a service's own key function returns the entity's key, by routing sample commands. It cannot see a
  * difference that only other values of their other fields would show. Not thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class RoutingProbe {
     private static final int POSITIONS = 16;
 

@@ -2,8 +2,8 @@ package io.murmuration.sharding.node;
 
 import io.murmuration.Replica;
 import io.murmuration.machine.internal.DropControl;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kinds;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.placement.NodeEntry;
 import io.murmuration.sharding.placement.PlacementCommand.ReportDrops;
@@ -21,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * first drop rules out a rollback. A node is ready if its release asks for the drop, and all its voters have caught up
  * under that release. Only the rounds call it, and they do not wait for its requests.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class DropGate {
     /** From this level on, the map may store what 0.4.0 cannot read. */
     private static final int LEVEL = 7;

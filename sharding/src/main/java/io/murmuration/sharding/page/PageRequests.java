@@ -5,6 +5,7 @@ import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.RowCount;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.PageSource;
@@ -12,7 +13,6 @@ import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.StoredRows;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.machine.spi.EntityRefused;
-import io.murmuration.machine.spi.EntityState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,6 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** The queries with which a node reads a shard's part of a page. The names of the records are a wire format. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class PageRequests {
     private PageRequests() {}
 

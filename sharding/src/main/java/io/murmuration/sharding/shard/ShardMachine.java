@@ -8,12 +8,12 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.InheritedLimits;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.spi.EntityRefused;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.page.PageRequests;
 import io.murmuration.sharding.shard.Envelope.Receipt;
@@ -27,7 +27,6 @@ import java.util.function.BiFunction;
  * The folds of a shard. The application's commands and queries pass through unchanged, and the commands that its folds
  * emit become envelopes. It uses no timer or effect key of its own. Replay depends on all of this.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class ShardMachine<S> {
     private final ShardedGroup<S> definition;
     private final StateMachine<S> application;

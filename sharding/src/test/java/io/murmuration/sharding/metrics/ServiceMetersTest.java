@@ -26,7 +26,8 @@ final class ServiceMetersTest {
 
     private static Placement placement() {
         List<Placement.Node> nodes = IntStream.range(0, 200)
-                .mapToObj(i -> new Placement.Node("n" + i, "", i < 198 ? NodeState.UP : NodeState.DEAD, 10 + i, 3 + i))
+                .mapToObj(i ->
+                        new Placement.Node("n" + i, "", i < 198 ? NodeState.UP : NodeState.DEAD, 10 + i, 3 + i, false))
                 .toList();
         Placement.Move move = new Placement.Move("bank-0-of-1", MoveKind.REPAIR, null, "n2", Instant.EPOCH, null);
         return new Placement("bank", 3, false, "Moving.", nodes, List.of(), List.of(), List.of(move), 7, 9);

@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import io.murmuration.actor.node.SettingsCheck;
 import io.murmuration.bootstrap.NodeStartException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -240,6 +241,12 @@ public final class EnvironmentSettings {
 
     /** Other programs may use the prefix in a process's environment, as Kubernetes does for a service of that name. */
     private void unknown(List<String> path, Property property) {
+        for (Map.Entry<String, String> former : SettingsCheck.FORMER_KEYS.entrySet()) {
+            if (KnownKeys.relaxed(former.getKey()).equals(KnownKeys.relaxed(property.name()))) {
+                problems.add(property.describe() + " is no longer a setting. Rename it to " + former.getValue() + ".");
+                return;
+            }
+        }
         String source = property.source().getName();
         boolean shared = source.equals(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)
                 || source.equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);

@@ -65,10 +65,6 @@ public final class SettingsMetadata {
         } else if (kind != ValueKind.OBJECT) {
             property.set("defaultValue", JSON.valueToTree(byDefault));
         }
-        if (own.startsWith("Deprecated name of ")) {
-            String replacement = KnownKeys.MURMURATION + "." + own.split("[ ,]", -1)[3];
-            property.putObject("deprecation").put("level", "warning").put("replacement", replacement);
-        }
     }
 
     /** A key that takes either off or a value is text, or an IDE would mark one of the two as an error. */

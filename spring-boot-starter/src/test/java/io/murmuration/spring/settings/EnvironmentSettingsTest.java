@@ -150,6 +150,16 @@ final class EnvironmentSettingsTest {
         assertThat(config.getInt("pekko.management.http.port")).isEqualTo(7627);
     }
 
+    /** Other unknown variables are ignored, because they may belong to another program. */
+    @Test
+    void refusesTheVariableOfAFormerKey() {
+        variables.put("MURMURATION_FOUND", "never");
+
+        assertThatThrownBy(() -> read(""))
+                .isInstanceOf(NodeStartException.class)
+                .hasMessageContainingAll("MURMURATION_FOUND", "Rename it to murmuration.bootstrap-mode.");
+    }
+
     @Test
     void readsTheSettingsOfEntitiesAndOfTheirDispatchers() throws IOException {
         variables.put("MURMURATION_ENTITIES_STORAGE", "disk");
@@ -191,6 +201,8 @@ final class EnvironmentSettingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             murmuration.data-dri: secret | ' - 1:23) is not a setting. Did you mean murmuration.data-dir?'
+            murmuration.found: secret | Rename it to murmuration.bootstrap-mode.
+            murmuration.gatherFromGroups: secret | Rename it to murmuration.batching.min-busy-groups.
             murmuration.data.dir: secret | Did you mean murmuration.data-dir?
             murmuration.membres: [secret] | Did you mean murmuration.members?
             murmuration.journal.segment-byts: secret | Did you mean murmuration.journal.segment-bytes?

@@ -58,13 +58,4 @@ final class SettingsMetadataTest {
         assertThat(property.path("defaultValue").asText()).isEqualTo(byDefault);
         assertThat(property.get("description").asText()).startsWith(description);
     }
-
-    @Test
-    void aDeprecatedKeyNamesItsReplacement() {
-        assertThat(PROPERTIES.values())
-                .filteredOn(property -> property.has("deprecation"))
-                .extracting(property -> property.at("/deprecation/replacement").asText())
-                .contains("murmuration.bootstrap-mode")
-                .isSubsetOf(PROPERTIES.keySet());
-    }
 }

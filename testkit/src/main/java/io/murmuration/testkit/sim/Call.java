@@ -23,10 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param answer the reply, or the state that was read; null if the call was rejected or refused, its outcome is
  *     unknown, its reply type is {@code Void}, or the reply of its key is no longer retained
  * @param reason why the call was rejected or refused, or why its outcome is unknown; null if there is an answer
- * @param key the idempotency key, or null. A retry is a call of its own, with the index and answer of the first (since
- *     0.2.0)
- * @param rejection the value of a typed rejection, or null (since 0.2.0)
- * @param query the query, or null for a command or a read of the whole state (since 0.3.0)
+ * @param key the idempotency key, or null. A retry is a call of its own, with the index and answer of the first
+ * @param rejection the value of a typed rejection, or null
+ * @param query the query, or null for a command or a read of the whole state
  */
 public record Call(
         String group,
@@ -44,44 +43,6 @@ public record Call(
         @Nullable String key,
         @Nullable Object rejection,
         @Nullable Query<?> query) {
-
-    /** Creates a call without a query. */
-    public Call(
-            String group,
-            int caller,
-            String node,
-            @Nullable Command<?> command,
-            boolean local,
-            Duration called,
-            Duration ended,
-            Outcome outcome,
-            long index,
-            long folded,
-            @Nullable Object answer,
-            @Nullable String reason,
-            @Nullable String key,
-            @Nullable Object rejection) {
-        this(
-                group, caller, node, command, local, called, ended, outcome, index, folded, answer, reason, key,
-                rejection, null);
-    }
-
-    /** Creates a call without an idempotency key or a typed rejection. */
-    public Call(
-            String group,
-            int caller,
-            String node,
-            @Nullable Command<?> command,
-            boolean local,
-            Duration called,
-            Duration ended,
-            Outcome outcome,
-            long index,
-            long folded,
-            @Nullable Object answer,
-            @Nullable String reason) {
-        this(group, caller, node, command, local, called, ended, outcome, index, folded, answer, reason, null, null);
-    }
 
     /** How a call ends. */
     public enum Outcome {

@@ -21,13 +21,13 @@ import java.util.Map;
  * @param failed the number of calls that were reported to have had no effect
  * @param unknown the number of calls with an unknown outcome
  * @param leaders the number of terms that had a leader
- * @param dozes how often a replica became quiescent, in runs with several groups
- * @param silences how often a quiescent replica was notified that a node it relied on was unreachable
+ * @param quiescences how often a replica became quiescent, in runs with several groups
+ * @param peerTimeouts how often a quiescent replica was notified that a node it relied on was unreachable
  * @param faults the number of faults, excluding those that affect a single message, effect or fsync
  * @param digest a hash of all events, which is equal for identical runs
- * @param coverage how often the run exercised timers, effects and idempotency keys (since 0.2.0)
+ * @param coverage how often the run exercised timers, effects and idempotency keys
  * @param unevaluatedChecks a sentence for each {@code always}, {@code atEnd} or {@code handling} function that was
- *     never called, and so could not fail (since 0.4.0)
+ *     never called, and so could not fail
  */
 public record Report(
         long seed,
@@ -38,8 +38,8 @@ public record Report(
         long failed,
         long unknown,
         long leaders,
-        long dozes,
-        long silences,
+        long quiescences,
+        long peerTimeouts,
         long faults,
         long digest,
         Coverage coverage,
@@ -51,28 +51,8 @@ public record Report(
         unevaluatedChecks = List.copyOf(unevaluatedChecks);
     }
 
-    /** Creates the report of a run that evaluated every check. */
-    public Report(
-            long seed,
-            long groups,
-            long steps,
-            Duration simulated,
-            long answered,
-            long failed,
-            long unknown,
-            long leaders,
-            long dozes,
-            long silences,
-            long faults,
-            long digest,
-            Coverage coverage) {
-        this(
-                seed, groups, steps, simulated, answered, failed, unknown, leaders, dozes, silences, faults, digest,
-                coverage, List.of());
-    }
-
     /** Creates the report of a run without timers, effects or idempotency keys. */
-    public Report(
+    private Report(
             long seed,
             long groups,
             long steps,
@@ -81,8 +61,8 @@ public record Report(
             long failed,
             long unknown,
             long leaders,
-            long dozes,
-            long silences,
+            long quiescences,
+            long peerTimeouts,
             long faults,
             long digest) {
         this(
@@ -94,43 +74,12 @@ public record Report(
                 failed,
                 unknown,
                 leaders,
-                dozes,
-                silences,
+                quiescences,
+                peerTimeouts,
                 faults,
                 digest,
-                Coverage.NONE);
-    }
-
-    /** {@return how often a replica became quiescent, in runs with several groups} */
-    public long quiescences() {
-        return dozes;
-    }
-
-    /**
-     * {@return {@link #quiescences}}
-     *
-     * @deprecated Renamed to {@link #quiescences}.
-     */
-    @Deprecated(since = "0.3.0")
-    @Override
-    public long dozes() {
-        return dozes;
-    }
-
-    /** {@return how often a quiescent replica was notified that a node it relied on was unreachable} */
-    public long peerTimeouts() {
-        return silences;
-    }
-
-    /**
-     * {@return {@link #peerTimeouts}}
-     *
-     * @deprecated Renamed to {@link #peerTimeouts}.
-     */
-    @Deprecated(since = "0.3.0")
-    @Override
-    public long silences() {
-        return silences;
+                Coverage.NONE,
+                List.of());
     }
 
     Report with(Coverage covered, UnevaluatedChecks checks) {
@@ -143,8 +92,8 @@ public record Report(
                 failed,
                 unknown,
                 leaders,
-                dozes,
-                silences,
+                quiescences,
+                peerTimeouts,
                 faults,
                 digest,
                 covered,
@@ -167,8 +116,8 @@ public record Report(
                 failed + other.failed,
                 unknown + other.unknown,
                 leaders + other.leaders,
-                dozes + other.dozes,
-                silences + other.silences,
+                quiescences + other.quiescences,
+                peerTimeouts + other.peerTimeouts,
                 faults + other.faults,
                 digest ^ other.digest,
                 coverage.plus(other.coverage),
@@ -212,13 +161,13 @@ public record Report(
     static Report of(long seed, Simulation simulation, long digest) {
         Map<SimCall.Status, Long> ends = new EnumMap<>(SimCall.Status.class);
         long leaders = 0;
-        long dozes = 0;
-        long silences = 0;
+        long quiescences = 0;
+        long peerTimeouts = 0;
         for (RunningGroup group : simulation.groups()) {
             group.clients().history().forEach(call -> ends.merge(call.status, 1L, Long::sum));
             leaders += group.checker().leaders();
-            dozes += group.checker().quiescence().quiescences();
-            silences += group.checker().quiescence().silences();
+            quiescences += group.checker().quiescence().quiescences();
+            peerTimeouts += group.checker().quiescence().silences();
         }
         return new Report(
                 seed,
@@ -229,8 +178,8 @@ public record Report(
                 ends.getOrDefault(SimCall.Status.FAILED, 0L),
                 ends.getOrDefault(SimCall.Status.UNKNOWN, 0L),
                 leaders,
-                dozes,
-                silences,
+                quiescences,
+                peerTimeouts,
                 simulation.faults(),
                 digest);
     }

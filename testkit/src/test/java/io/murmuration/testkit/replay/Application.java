@@ -266,7 +266,6 @@ final class Application {
                 box, rows, program.replace(removed, "").replaceFirst("^stall \\d+, ", ""), answer, meta);
     }
 
-    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     private void requireReadable(String key) {
         if (unreadable.contains(key)) {
             throw new io.murmuration.machine.spi.EntityRefused(

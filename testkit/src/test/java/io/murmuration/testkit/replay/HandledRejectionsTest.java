@@ -8,10 +8,10 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SystemCommand.Kind;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Response;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.replay.Application.Trait;
 import java.util.List;
 import java.util.Set;
@@ -184,7 +184,6 @@ final class HandledRejectionsTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     void theEndOfAWaitIsAddressedToItsSender() {
         Response<?, ?> unknown = new Request<>(new UUID(0, 1), "", "b", "k", new Programs.Do("a", ""))
                 .answered(Response.Status.UNKNOWN, null);

@@ -32,8 +32,8 @@ import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.storage.NotedResults;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.FromEntry;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.replay.Programs.Do;
 import io.murmuration.testkit.replay.Programs.Mail;
 import java.time.Duration;
@@ -152,12 +152,10 @@ final class LeaderScript {
     }
 
     /** The number in an entity. */
-    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     long valueOf(String key) {
         return ((Programs.Box) EntityState.in(replica.state()).findOrInitial(key)).value();
     }
 
-    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     String noteOf(String key) {
         return ((Programs.Box) EntityState.in(replica.state()).findOrInitial(key)).note();
     }

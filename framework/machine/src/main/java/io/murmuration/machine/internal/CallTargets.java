@@ -2,7 +2,6 @@ package io.murmuration.machine.internal;
 
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Meta;
-import io.murmuration.machine.spi.EntityState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +12,6 @@ import java.util.Map;
  * @param commands the {@link Fold} of each command
  * @param queries the {@link KeyedQuery} or {@link PageQuery} of each query
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record CallTargets(Map<Class<?>, Object> commands, Map<Class<?>, Object> queries) {
     static final CallTargets NONE = new CallTargets(Map.of(), Map.of());
 

@@ -10,7 +10,6 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.RowCount;
-import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * The commands and queries that one fold or query function calls. Tables are immutable, so each call continues from its
  * caller's table, and a rejection only has to return to an earlier one. Not thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class Calls {
     /** A step must fit into the name of an incarnation; see {@link Incarnations#after}. */
     private static final int COMMANDS_MAX = 100;

@@ -87,7 +87,6 @@ public final class CellLayout {
     }
 
     /** Passes on the id of each index of a machine version that cannot take a row or entity, with the reason. */
-    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     public void tryIndices(byte[] key, Object value, int version, BiConsumer<String, String> refusals) {
         for (IndexSpec<?, ?> index :
                 kinds.relation(StoredRelations.nameOf(key)).indices().values()) {

@@ -10,7 +10,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Changes cells in one fold, and keeps indices and catalogs in step with them. Not thread-safe. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class CellWriter {
     /** What a change takes in the heap besides its key and value. */
     private static final int OVERHEAD_BYTES = 80;

@@ -1,6 +1,5 @@
 package io.murmuration.machine.internal;
 
-import io.murmuration.machine.spi.EntityTable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +7,6 @@ import org.jspecify.annotations.Nullable;
  * An immutable table of entities as one sorted map, which also holds their rows and indices; see {@link CellKeys}.
  * Reads may block.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public interface Cells extends EntityTable {
     /** A key, with the value that it had when it was read. */
     interface Cell {

@@ -15,8 +15,6 @@ import io.murmuration.machine.Rows;
 import io.murmuration.machine.Table;
 import io.murmuration.machine.internal.CellKeys.Space;
 import io.murmuration.machine.internal.Cells.Cell;
-import io.murmuration.machine.spi.EntityState;
-import io.murmuration.machine.spi.EntityTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -32,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * and queries, because sizes differ between releases. Called folds and queries share the limits of their caller. Not
  * thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class EntityRows implements Rows {
     /** The stored size of the largest row that a fold may put. */
     public static final int ROW_BYTES_MAX = 128 << 10;

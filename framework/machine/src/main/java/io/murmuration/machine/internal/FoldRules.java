@@ -1,6 +1,5 @@
 package io.murmuration.machine.internal;
 
-import io.murmuration.machine.spi.EntityTable;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +52,6 @@ public record FoldRules(
     }
 
     /** The rules for a fold that has received a table. */
-    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     public static FoldRules of(EntityTable table) {
         return table instanceof Cells cells ? cells.rules() : LATEST;
     }

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * Compares indices with their rows in one pass and constant memory. For each index, it adds up hashes of the entries
  * that the rows call for, and subtracts those of the stored ones. Not thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class IndexCheck {
     private final List<Subject> subjects;
     private final boolean described;

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * <p>It assumes that the index was right before the result, which {@link IndexCheck} verifies. A correct result then
  * costs no lookup of an entry.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class IndexEditCheck {
     private final List<Subject> subjects;
 

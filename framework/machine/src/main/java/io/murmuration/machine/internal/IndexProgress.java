@@ -1,6 +1,5 @@
 package io.murmuration.machine.internal;
 
-import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,7 +12,6 @@ import java.util.Locale;
  * @param done the rows that the build has passed
  * @param total an estimate of all rows
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record IndexProgress(String index, long done, long total) {
     /** The indices that are being built in any state. It reads one cell for each table that has indices. */
     public static List<IndexProgress> of(Object state) {

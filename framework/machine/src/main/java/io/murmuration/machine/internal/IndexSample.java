@@ -11,7 +11,6 @@ import java.util.function.Predicate;
  * Compares the rows and the entries at both ends of each index with each other. Its cost does not depend on the size of
  * a table, so it runs before a replica serves. {@link IndexCheck} finds what it misses. Not thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class IndexSample {
     private static final int ROWS_MAX = 64;
     private static final int BYTES_MAX = 256 << 10;

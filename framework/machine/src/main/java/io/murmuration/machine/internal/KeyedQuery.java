@@ -2,7 +2,6 @@ package io.murmuration.machine.internal;
 
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.Rows;
-import io.murmuration.machine.spi.EntityState;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -14,7 +13,6 @@ import java.util.function.Function;
  * @param key names the entity
  * @param reader computes the reply
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record KeyedQuery<E, Q, R>(String kind, Function<? super Q, String> key, Rows.Reader<E, Q, R> reader)
         implements BiFunction<Entities<E>, Q, R> {
     @Override

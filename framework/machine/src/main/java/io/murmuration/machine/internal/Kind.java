@@ -2,7 +2,6 @@ package io.murmuration.machine.internal;
 
 import io.murmuration.machine.Answer;
 import io.murmuration.machine.internal.Cells.Cell;
-import io.murmuration.machine.spi.EntityTable;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What a machine has declared for one kind of entity. Immutable. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class Kind {
     final Relation entities;
 

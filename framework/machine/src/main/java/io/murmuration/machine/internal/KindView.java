@@ -7,7 +7,6 @@ import io.murmuration.machine.Page;
 import io.murmuration.machine.RowPage;
 import io.murmuration.machine.RowRange;
 import io.murmuration.machine.Rows;
-import io.murmuration.machine.spi.EntityState;
 import java.util.Optional;
 
 /**
@@ -16,7 +15,7 @@ import java.util.Optional;
  * @param state the entities of all kinds
  * @param own the kind
  */
-@SuppressWarnings({"deprecation", "unchecked"}) // deprecated for users only; the folds return this type
+@SuppressWarnings("unchecked") // the folds return this type
 public record KindView<E>(EntityState<?> state, Kind own) implements Entities<E> {
     /** The view of a kind by its name. */
     public static <E> KindView<E> of(EntityState<?> state, String kind) {

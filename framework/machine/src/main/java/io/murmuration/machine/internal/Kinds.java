@@ -1,8 +1,6 @@
 package io.murmuration.machine.internal;
 
 import io.murmuration.machine.Action;
-import io.murmuration.machine.spi.EntitySchema;
-import io.murmuration.machine.spi.EntityTable;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -20,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * All kinds of entity of a machine. It serves as the {@link EntitySchema#commandKey}, and returns an empty key for a
  * command that concerns no entity. Immutable.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class Kinds implements Function<Object, String> {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 

@@ -9,7 +9,6 @@ import io.murmuration.machine.internal.Catalog.Phase;
 import io.murmuration.machine.internal.Catalog.Stored;
 import io.murmuration.machine.internal.CellKeys.Space;
 import io.murmuration.machine.internal.Cells.Cell;
-import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * The commands with which a group does long work in short steps. Each is a timer that schedules itself again, so it is
  * logged, takes turns with other commands, and continues under any leader. The names are stored.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public enum Maintenance implements Command<Void> {
     /** Deletes rows of deleted entities. */
     SWEEP("//sweep"),

@@ -8,7 +8,6 @@ import io.murmuration.machine.RowCount;
 import io.murmuration.machine.RowPage;
 import io.murmuration.machine.RowRange;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.spi.EntityState;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -66,7 +65,6 @@ public record PageQuery<S, E, Q, R>(
     }
 
     @Override
-    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     public R apply(S state, Q query) {
         if (counter != null) {
             EntityState<?> entities = (EntityState<?>) Objects.requireNonNull(state);
@@ -76,7 +74,7 @@ public record PageQuery<S, E, Q, R>(
     }
 
     /** Reads the page of a query from the state of the machine with this function. */
-    @SuppressWarnings({"unchecked", "deprecation"}) // the entity types of machine.spi are deprecated for users only
+    @SuppressWarnings("unchecked")
     public Page<E> page(@Nullable Object state, Q query) {
         return state instanceof EntityState<?> entities
                 ? source.apply(query).page(entities, range.apply(query))

@@ -4,7 +4,6 @@ import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.RowCount;
 import io.murmuration.machine.internal.Cells.Cell;
-import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param index the index's id, or empty
  * @param descending whether the highest cell comes first
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record PageSource(String kind, String table, String index, String from, String until, boolean descending) {
     /** The entities of the first kind. */
     public static final PageSource ENTITIES = ofKind("");

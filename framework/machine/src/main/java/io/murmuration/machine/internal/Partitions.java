@@ -3,9 +3,6 @@ package io.murmuration.machine.internal;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.spi.EntitySchema;
-import io.murmuration.machine.spi.EntityState;
-import io.murmuration.machine.spi.EntityTable;
 import java.util.HexFormat;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -18,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param separator an ASCII punctuation character, or 0 if the machine has no partitions
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record Partitions(char separator) {
     /** The rule of a machine without partitions. */
     public static final Partitions NONE = new Partitions('\0');

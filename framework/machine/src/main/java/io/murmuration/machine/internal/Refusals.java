@@ -4,7 +4,6 @@ import io.murmuration.machine.spi.EntityRefused;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the exceptions with which a dry run refuses a fold, whether or not its machine rejects on exceptions. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class Refusals {
     // RefusalCause recognizes these sentences on nodes of other releases, so they must not change.
 

@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
  *     an index does not match
  * @param rebuilt by id, the digest for which the group has rebuilt an index by itself since those last changed
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record ReleaseDigests(Map<String, String> members, Map<String, String> rebuilt) {
     private static final String MEMBERS = "members";
     private static final String REBUILT = "rebuilt";

@@ -22,7 +22,6 @@ import java.util.stream.Stream;
  * @param target the id of an index, or the name of a relation
  * @param detail a description or a reason
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record SchemaChange(Step step, String target, String detail) {
 
     /** The names are stored. */

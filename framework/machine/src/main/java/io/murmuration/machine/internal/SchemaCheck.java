@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param declared that of the release
  * @param kinds the release's declarations
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record SchemaCheck(StoredSchema stored, StoredSchema declared, Kinds kinds) {
 
     /**

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
  * A command's entity cannot be read or stored on this replica. The leader's dry run finds that out, so a caller's
  * command is rejected, a timer is set aside, and an effect whose result it is stays pending.
  *
- * @deprecated Internal, without a replacement. A fold rejects a command with {@code Applied.rejected}.
+ * <p>Internal: a fold rejects a command with {@code Applied.rejected}. The class is in this package because logged
+ * refusals contain its full name.
  */
-@Deprecated(since = "0.4.0")
 public final class EntityRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -13,12 +13,10 @@ public interface StateWrapper<S> {
     S content();
 
     /**
-     * Replaces the content. Every wrapper must override it.
+     * Replaces the content.
      *
      * @param content another state of the other machine
      * @return a wrapper with that content and this one's other components
      */
-    default StateWrapper<S> withContent(S content) {
-        throw new UnsupportedOperationException(getClass().getName() + " must override withContent.");
-    }
+    StateWrapper<S> withContent(S content);
 }

@@ -1,8 +1,7 @@
 /**
  * Group bootstrap, and the detection of lost disks, duplicate groups and forks: pure rules.
  *
- * <p>Internal. A type of this package may change in any build unless an API signature, the docs or a
- * {@code reference.conf} names it.
+ * <p>Internal: these types may change in any build.
  */
 @NullMarked
 package io.murmuration.core.bootstrap;

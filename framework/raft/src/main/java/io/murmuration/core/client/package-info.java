@@ -1,8 +1,7 @@
 /**
  * The client side of sessions (thesis 6.3): sequence numbers, retries and outcomes. Pure logic, without I/O.
  *
- * <p>Internal. A type of this package may change in any build unless an API signature, the docs or a
- * {@code reference.conf} names it.
+ * <p>Internal: these types may change in any build.
  */
 @NullMarked
 package io.murmuration.core.client;

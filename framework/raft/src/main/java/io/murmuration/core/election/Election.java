@@ -257,18 +257,6 @@ public final class Election {
     }
 
     /**
-     * Takes the Log's answer to a health probe, given the index up to which the log is on disk.
-     *
-     * @deprecated This misses a stalled write without entries. Use {@link #logPulse(EntryId, long, boolean, long,
-     *     long)}.
-     */
-    @Deprecated(since = "0.2.0")
-    public List<Effect> logPulse(EntryId last, long commit, long durable, long written, long now) {
-        boolean writing = last.index() > durable;
-        return logPulse(last, commit, writing, written, now);
-    }
-
-    /**
      * Machine answers a health probe.
      *
      * @param applied the last applied index

@@ -191,16 +191,6 @@ public sealed interface Effect {
     record LogPulse(
             EntryId last, long commit, long durable, long written, boolean writing, long pieces, boolean starting)
             implements Effect {
-        /** Creates the answer of a log that has caught up, and has sent no pieces. */
-        public LogPulse(EntryId last, long commit, long durable, long written, boolean writing) {
-            this(last, commit, durable, written, writing, 0, false);
-        }
-
-        /** Creates the answer of a log that writes only entries. */
-        public LogPulse(EntryId last, long commit, long durable, long written) {
-            this(last, commit, durable, written, last.index() > durable);
-        }
-
         @Override
         public void to(Port port) {
             port.logHealth(this);

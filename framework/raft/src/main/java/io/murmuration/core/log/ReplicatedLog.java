@@ -665,17 +665,6 @@ public final class ReplicatedLog {
         state.requireDryRuns(required);
     }
 
-    /**
-     * Makes a leader fold commands in a dry run, even if its machine needs none.
-     *
-     * @deprecated use {@link #requireDryRuns(boolean)}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // Its annotation is not on the class path.
-    public void requireDryRuns() {
-        requireDryRuns(true);
-    }
-
     /** {@return access to the configuration and membership changes} */
     public MembersDesk members() {
         return members;

@@ -44,34 +44,6 @@ public record Snapshot(
         gone = List.copyOf(gone);
     }
 
-    /** Creates a snapshot without managed state. */
-    public Snapshot(
-            UUID group,
-            EntryId last,
-            Members members,
-            long timeMillis,
-            long elapsedMillis,
-            long clockMillis,
-            long shape,
-            long chain,
-            List<Session> sessions,
-            List<Gone> gone,
-            EncodedState state) {
-        this(
-                group,
-                last,
-                members,
-                timeMillis,
-                elapsedMillis,
-                clockMillis,
-                shape,
-                chain,
-                sessions,
-                gone,
-                state,
-                ManagedState.EMPTY);
-    }
-
     /**
      * An open session (thesis 6.3).
      *

@@ -2,8 +2,7 @@
  * Value types for Raft's concepts: ids, entries, terms and votes, configurations, messages between nodes and journal
  * records.
  *
- * <p>Internal. A type of this package may change in any build unless an API signature, the docs or a
- * {@code reference.conf} names it.
+ * <p>Internal: these types may change in any build.
  */
 @NullMarked
 package io.murmuration.core.model;

@@ -38,7 +38,7 @@ import scala.Option;
  * Jackson. The manifest is a type name. It is looked up among the types that started groups have registered, and is
  * never loaded as a class. Thread-safe.
  */
-public class CborSerializer extends SerializerWithStringManifest {
+public final class CborSerializer extends SerializerWithStringManifest {
     /** Stored with each command, so it is not configurable. */
     public static final int IDENTIFIER = 7713;
 
@@ -64,8 +64,7 @@ public class CborSerializer extends SerializerWithStringManifest {
      *
      * @param system provides the mapper's configuration
      */
-    @SuppressWarnings("this-escape") // the module creates mappings only when it reads
-    protected CborSerializer(ExtendedActorSystem system) {
+    CborSerializer(ExtendedActorSystem system) {
         Aliases configuredAliases = Aliases.NONE;
         Migrations configuredMigrations = Migrations.NONE;
         IllegalArgumentException problem = null;

@@ -8,10 +8,10 @@ import org.apache.pekko.dispatch.DispatcherPrerequisites;
  * Executes folds and queries for their dispatcher, through a {@link UserCodeExecutor} that falls back to an
  * {@link ElasticPool}.
  */
-public class FoldExecutor extends ForwardingExecutor {
+public final class FoldExecutor extends ForwardingExecutor {
     private final UserCodeExecutor userCode;
 
-    protected FoldExecutor(ExecutorService pool) {
+    FoldExecutor(ExecutorService pool) {
         super(pool);
         this.userCode = new UserCodeExecutor(pool);
     }
@@ -22,7 +22,7 @@ public class FoldExecutor extends ForwardingExecutor {
     }
 
     /** Instantiated by Pekko for {@code executor = "io.murmuration.actor.dispatch.FoldExecutor$Configurator"}. */
-    public static class Configurator extends PoolConfigurator {
+    public static final class Configurator extends PoolConfigurator {
         /**
          * Configures the fallback pool from the dispatcher's {@code fork-join-executor} section.
          *

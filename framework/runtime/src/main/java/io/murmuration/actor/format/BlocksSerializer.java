@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The embedded store does not need it. Any other store receives a single array, which limits the snapshot's size.
  * Thread-safe.
  */
-public class BlocksSerializer extends JSerializer {
+public final class BlocksSerializer extends JSerializer {
     /** Stored with each snapshot in such a store, so it is not configurable. */
     static final int IDENTIFIER = 7714;
 

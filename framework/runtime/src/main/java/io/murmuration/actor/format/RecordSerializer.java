@@ -10,7 +10,7 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
  * Serializes a {@link StoreRecord} as its format version followed by its fields. Unreadable bytes cause a
  * {@link NotSerializableException}, which fails recovery: nothing is skipped, and no field has a default. Thread-safe.
  */
-public class RecordSerializer extends SerializerWithStringManifest {
+public final class RecordSerializer extends SerializerWithStringManifest {
     /** Stored with each record, so it is not configurable. */
     public static final int IDENTIFIER = 7712;
 

@@ -1,7 +1,6 @@
 package io.murmuration.actor.gateway;
 
 import com.typesafe.config.Config;
-import io.murmuration.actor.RenamedKey;
 import io.murmuration.actor.dispatch.NodeTimers;
 import io.murmuration.core.client.BatchRounds;
 import io.murmuration.core.client.Crowd;
@@ -259,7 +258,7 @@ public final class BusyGroups implements Extension {
         public BusyGroups createExtension(ActorSystem<?> system) {
             Config config = system.settings().config();
             Duration timeout = config.getDuration("murmuration.election-timeout");
-            int groups = config.getInt(RenamedKey.MIN_BUSY_GROUPS.in(config, Config::getInt));
+            int groups = config.getInt(KEY);
             return new BusyGroups(Limits.of(groups), timeout.toNanos(), NodeTimers.of(system));
         }
     }

@@ -89,6 +89,12 @@ public sealed class GatewayClient implements GroupClient, HoldAccess, DataAccess
         return group;
     }
 
+    /** Only a replica knows the machine's functions. */
+    @Override
+    public boolean supports(Class<?> type) {
+        return true;
+    }
+
     @Override
     public CompletionStage<Void> ready() {
         CompletableFuture<Void> fresh = new CompletableFuture<>();

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Adds admin requests to a {@link GatewayClient}. Thread-safe. */
-@SuppressWarnings("deprecation") // RemoteClient still declares the methods of GroupAdmin
 public final class GatewayRemoteClient extends GatewayClient implements RemoteClient, GroupAdmin {
     private final Supplier<List<String>> members;
     private final StateMachine<?> machine;

@@ -36,9 +36,9 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.DropControl;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.RefusalCause;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.spi.Ancestry;
 import io.murmuration.spi.CallObserver;
 import java.time.Duration;
@@ -63,7 +63,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Implements {@link Replica} on top of a {@link Gateway}, for a node with a replica. Thread-safe. */
-@SuppressWarnings("deprecation") // Replica still declares the methods of ReplicaAdmin
 public final class GatewayReplica<S> extends GatewayClient implements Replica<S>, ReplicaAdmin, DropControl {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayReplica.class);
     private static final long REPLY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -340,11 +339,6 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
                         + " node, or ask another.")),
                 settings.askTimeout().toNanos());
         return answer.whenCompleteAsync((pending, failure) -> timeout.cancel(false), submitter.callers());
-    }
-
-    @Override
-    public CompletionStage<MembersView> transferLeadership(String node) {
-        return transferLeadership(node, settings.askTimeout());
     }
 
     @Override

@@ -22,7 +22,6 @@ import org.slf4j.LoggerFactory;
  * Evaluates the queries of one group. An exception from the user's function fails only that query. Thread-safe if the
  * functions are pure.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class QueryEvaluator {
     private static final Logger LOG = LoggerFactory.getLogger(QueryEvaluator.class);
     /** Limits the text of an exception, which must fit into a message. */

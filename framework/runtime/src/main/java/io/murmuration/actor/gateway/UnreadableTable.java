@@ -2,7 +2,7 @@ package io.murmuration.actor.gateway;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.machine.internal.Cells;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a read function gets in place of a table of entities, which may exceed the heap and changes below its reader.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 record UnreadableTable(String group, long size) implements Cells {
     /** Returns a state whose entities, if any, can be counted but not read. */
     @SuppressWarnings("unchecked") // only the table changes

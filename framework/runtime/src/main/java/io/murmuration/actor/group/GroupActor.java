@@ -4,7 +4,6 @@ import io.murmuration.Group;
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
-import io.murmuration.actor.RenamedKey;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.driver.Erasure;
 import io.murmuration.actor.driver.GroupDriver;
@@ -249,8 +248,12 @@ public final class GroupActor implements ReplicaLifecycle.Host {
 
     @Override
     public boolean hasExplicitBootstrapMode() {
-        return RenamedKey.BOOTSTRAP_MODE.isSet(
-                context.actor().getSystem().settings().config());
+        return !context.actor()
+                .getSystem()
+                .settings()
+                .config()
+                .getString("murmuration.bootstrap-mode")
+                .equals("unset");
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.murmuration.GroupClient;
 import io.murmuration.GroupSettings;
 import io.murmuration.RemoteClient;
 import io.murmuration.Replica;
-import io.murmuration.actor.RenamedKey;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.driver.Erasure;
 import io.murmuration.actor.driver.StartMode;
@@ -196,9 +195,7 @@ public final class NodeRuntime {
     private GroupSettings placedSettings(@Nullable List<String> initialMembers) {
         Config config = system.settings().config();
         List<String> members = initialMembers == null ? List.of(config.getString("murmuration.node")) : initialMembers;
-        return GroupSettings.from(RenamedKey.BOOTSTRAP_MODE
-                .override("never", "the application")
-                .withFallback(config)
+        return GroupSettings.from(config.withValue("murmuration.bootstrap-mode", ConfigValueFactory.fromAnyRef("never"))
                 .withValue(MEMBERS, ConfigValueFactory.fromIterable(members)));
     }
 

@@ -29,6 +29,11 @@ public final class SettingsCheck {
     /** The valid values of a key. The test may also refuse a value by throwing a {@link ConfigException}. */
     private record Rule(String valid, BiPredicate<Config, String> test) {}
 
+    /** Former keys with their current names. Ignoring one, like any unknown key, would restore an unsafe default. */
+    public static final Map<String, String> FORMER_KEYS = Map.of(
+            "murmuration.found", "murmuration.bootstrap-mode",
+            "murmuration.gather-from-groups", "murmuration.batching.min-busy-groups");
+
     private static final Rule SWITCH = readable("on or off", Config::getBoolean);
     private static final Rule INTEGER = readable("a whole number", Config::getInt);
     private static final Rule DURATION = readable("a duration, such as 10s", Config::getDuration);
@@ -124,6 +129,13 @@ public final class SettingsCheck {
 
     /** Checks what needs no ActorSystem, whose own start already uses some of the dispatchers. */
     public static void requireValid(Config config) {
+        FORMER_KEYS.forEach((former, current) -> {
+            if (config.hasPath(former)) {
+                throw new IllegalArgumentException(
+                        former + " (" + config.getValue(former).origin().description()
+                                + ") is no longer a setting. Rename it to " + current + ".");
+            }
+        });
         requireAll(config, "murmuration", NODE);
         sections().forEach(section -> requireAll(config, section, SECTION));
         if (config.hasPath("murmuration.addresses")) {

@@ -5,13 +5,12 @@ import io.murmuration.actor.memory.HeapClaim;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableFailed;
-import io.murmuration.machine.spi.KeyTree;
+import io.murmuration.machine.internal.KeyTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** Collects the rows of a snapshot for a table in the heap. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class HeapRows implements Consumer<Row>, AutoCloseable {
     private static final int MEASURE_EVERY_BYTES = 256 << 10;
     private static final int ROW_OVERHEAD = 128;

@@ -15,8 +15,8 @@ import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.table.TableReader;
 import io.murmuration.core.model.table.TableWriter;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kinds;
-import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * saved only after that, so its rows and its sessions, timers and effects always belong to the same index. Either kind
  * of replica reads every form. Thread-safe; except for {@link #initial} and {@link #startImport}, the methods block.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class TableSnapshots implements AutoCloseable {
     /** Encodes and decodes the rest of a snapshot, as for any other machine. */
     public interface Heads {

@@ -1,6 +1,6 @@
 package io.murmuration.codec.cbor;
 
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import java.io.File;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * Decides whether anything reachable from a value can be modified. It reads only final fields and unmodifiable
  * collections, and stops at the first mutable object, so another thread may modify the value meanwhile.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class Mutability {
 
     /** Deeper values, and cycles, count as mutable. */

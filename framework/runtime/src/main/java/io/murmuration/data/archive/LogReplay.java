@@ -25,8 +25,8 @@ import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableWriter;
 import io.murmuration.data.BackupRows;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.HeldWork;
-import io.murmuration.machine.spi.EntityState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -46,7 +46,6 @@ import org.jspecify.annotations.Nullable;
  * Applies one archived log to its base, with the code of a replica. It runs no fold, and keeps the rows on disk. Not
  * thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class LogReplay implements Closeable {
     /** The table may take twice as much. */
     public static final long CHANGES_BYTES = 16 << 20;

@@ -12,7 +12,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * shard's mailbox is stored in the same value and does change, so its bytes are moved between that value and one that
  * this build can decode. Not thread-safe; each replay needs its own.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class StandIn implements Codec {
     private static final String MAILBOX = "mailbox";
     private static final CBORFactory CBOR = Parsers.cbor();

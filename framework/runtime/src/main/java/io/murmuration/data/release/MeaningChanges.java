@@ -17,13 +17,13 @@ import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Rejects;
+import io.murmuration.machine.internal.EntitySchema;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TimerKey;
-import io.murmuration.machine.spi.EntitySchema;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.StateWrapper;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
  * Finds the edits of a machine of entities that leave every value readable, but change what it means: those of initial
  * entities, keys, partitions, annotations, migrations, the retention of idempotency keys and the types of replies.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class MeaningChanges {
 
     private static final String KEEP_KEYS = " Stored entities keep their kinds and keys, so the command would miss"

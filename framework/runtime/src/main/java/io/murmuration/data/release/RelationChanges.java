@@ -11,6 +11,7 @@ import io.murmuration.core.model.table.Row;
 import io.murmuration.machine.internal.BareNumbers;
 import io.murmuration.machine.internal.CellLayout;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.IndexCheck;
 import io.murmuration.machine.internal.IndexSpec;
 import io.murmuration.machine.internal.IndexStates;
@@ -20,7 +21,6 @@ import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.EntityRefused;
-import io.murmuration.machine.spi.EntityState;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,7 +30,6 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the kinds, tables and indices of a release with those of one backup file. Not thread-safe. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class RelationChanges {
 
     private final ReleaseReport report;

@@ -49,7 +49,8 @@ class SnapshotFormatTest {
             0x8123_4567_89AB_CDEFL,
             List.of(BUSY, new Snapshot.Session(8, WireSamples.GATEWAY_ID, "knoten-ß", 1, 0, List.of())),
             List.of(new Snapshot.Gone(3, WireSamples.GATEWAY_ID, "n2")),
-            state(WireSamples.ADD));
+            state(WireSamples.ADD),
+            ManagedState.EMPTY);
     private static final Snapshot EMPTY = new Snapshot(
             WireSamples.GROUP,
             EntryId.NONE,
@@ -61,7 +62,8 @@ class SnapshotFormatTest {
             0,
             List.of(),
             List.of(),
-            state(WireSamples.RESET));
+            state(WireSamples.RESET),
+            ManagedState.EMPTY);
 
     /** Lets the golden files be checked as those of the serializers are. */
     private static final class Goldens extends SerializerWithStringManifest {
@@ -216,7 +218,8 @@ class SnapshotFormatTest {
                 5,
                 List.of(),
                 List.of(),
-                state(WireSamples.ADD));
+                state(WireSamples.ADD),
+                ManagedState.EMPTY);
     }
 
     @Test
@@ -272,8 +275,19 @@ class SnapshotFormatTest {
     void keepsTheBlocksOfALargeState() {
         byte[] block = new byte[Blocks.BLOCK_BYTES];
         EncodedState state = new EncodedState(1, "x", Blocks.of(block, block, block));
-        Snapshot large =
-                new Snapshot(WireSamples.GROUP, EntryId.NONE, Members.NONE, 0, 0, 0, 0, 0, List.of(), List.of(), state);
+        Snapshot large = new Snapshot(
+                WireSamples.GROUP,
+                EntryId.NONE,
+                Members.NONE,
+                0,
+                0,
+                0,
+                0,
+                0,
+                List.of(),
+                List.of(),
+                state,
+                ManagedState.EMPTY);
 
         Blocks written = SnapshotFormat.toBlocks(large, 8 << 20);
 
@@ -300,7 +314,8 @@ class SnapshotFormatTest {
                 0,
                 List.of(session),
                 List.of(),
-                state(WireSamples.ADD));
+                state(WireSamples.ADD),
+                ManagedState.EMPTY);
         long size = SnapshotFormat.toBlocks(snapshot, Long.MAX_VALUE).size();
 
         assertThat(SnapshotFormat.toBlocks(snapshot, size).size()).isEqualTo(size);

@@ -22,6 +22,7 @@ import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Peer;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
@@ -182,7 +183,11 @@ public final class GatewayFixture {
                 "snapshots",
                 "dispatcher",
                 0,
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                FeatureLevel.LATEST,
+                List.of(),
+                false,
+                List.of());
         gateway = kit.spawn(
                 Gateway.create(
                         "bank",

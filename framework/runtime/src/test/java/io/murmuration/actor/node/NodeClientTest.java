@@ -19,6 +19,7 @@ import io.murmuration.actor.gateway.GatewayFixture.Strange;
 import io.murmuration.actor.gateway.GatewayFixture.Sum;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.spi.GroupHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -169,17 +170,17 @@ class NodeClientTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // released methods
-    void theDeprecatedMethodsPlaceAndEraseAReplica() {
+    void theHostPlacesAndErasesAReplica() {
         Group<Long> group = Group.of("placed", StateMachine.startingFrom(0L).coveringAll(List.of()));
         Duration within = Duration.ofSeconds(30);
+        GroupHost host = murmuration.host();
 
-        assertThat(murmuration.create(group, List.of("n1")).ready()).succeedsWithin(within);
-        assertThat(murmuration.removeReplica("placed")).failsWithin(within);
+        assertThat(host.create(group, List.of("n1"), List::of).ready()).succeedsWithin(within);
+        assertThat(host.removeReplica("placed", false)).failsWithin(within);
         assertThat(murmuration.stop("placed")).succeedsWithin(within);
-        assertThat(murmuration.hasReplica("placed")).succeedsWithin(within).isEqualTo(true);
-        assertThat(murmuration.join(group).ready()).succeedsWithin(within);
-        assertThat(murmuration.forceRemoveReplica("placed")).succeedsWithin(within);
-        assertThat(murmuration.hasReplica("placed")).succeedsWithin(within).isEqualTo(false);
+        assertThat(host.hasReplica("placed")).succeedsWithin(within).isEqualTo(true);
+        assertThat(host.join(group, List::of).ready()).succeedsWithin(within);
+        assertThat(host.removeReplica("placed", true)).succeedsWithin(within);
+        assertThat(host.hasReplica("placed")).succeedsWithin(within).isEqualTo(false);
     }
 }

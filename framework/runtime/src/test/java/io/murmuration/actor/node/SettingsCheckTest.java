@@ -83,6 +83,15 @@ final class SettingsCheckTest {
         assertThatCode(() -> SettingsCheck.requireValid(with(settings))).doesNotThrowAnyException();
     }
 
+    @ParameterizedTest
+    @CsvSource({"found, never, bootstrap-mode", "gather-from-groups, 0, batching.min-busy-groups"})
+    void aFormerKeyIsRefusedWithItsCurrentName(String former, String value, String current) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> SettingsCheck.requireValid(with(former + " = " + value)))
+                .withMessageStartingWith("murmuration." + former + " (")
+                .withMessageEndingWith("Rename it to murmuration." + current + ".");
+    }
+
     @Test
     void aPoolWithoutThreadsIsRefused() {
         Config none = with("loops.loops { parallelism-min = 0, parallelism-factor = 0 }");

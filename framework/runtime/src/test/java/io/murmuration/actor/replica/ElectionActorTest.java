@@ -23,6 +23,7 @@ import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
@@ -350,7 +351,11 @@ final class ElectionActorTest {
                 "s",
                 "d",
                 0,
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                FeatureLevel.LATEST,
+                List.of(),
+                false,
+                List.of());
         Recovered recovered = new Recovered(N1.incarnation(), GROUP, ballot, EntryId.NONE, THREE, List.of());
         return new ReplicaContext("bank", GROUP, N1, settings, recovered, PLENTY, new ProbeRoutes());
     }

@@ -109,7 +109,11 @@ class LogActorTest {
                 "s",
                 "d",
                 0,
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                FeatureLevel.LATEST,
+                List.of(),
+                false,
+                List.of());
         Recovered recovered =
                 new Recovered(SELF.incarnation(), GROUP, new Ballot(1, null), EntryId.NONE, MEMBERS, List.of());
         return new ReplicaContext("till", GROUP, SELF, settings, recovered, PLENTY, new OutboundRoutes() {

@@ -25,6 +25,7 @@ import io.murmuration.core.apply.Till;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
@@ -90,7 +91,11 @@ class MachineActorTest {
                 "s",
                 "d",
                 0,
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                FeatureLevel.LATEST,
+                List.of(),
+                false,
+                List.of());
         return new ReplicaContext("till", GROUP, SELF, settings, Recovered.NOTHING, PLENTY, new OutboundRoutes() {
             @Override
             public RemoteSender election(String node) {

@@ -23,7 +23,9 @@ import io.murmuration.actor.transport.RemoteSender;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
@@ -146,7 +148,8 @@ class SnapshotsActorTest {
                 4,
                 List.of(),
                 List.of(),
-                new EncodedState(4, "state", Blocks.of(state)));
+                new EncodedState(4, "state", Blocks.of(state)),
+                ManagedState.EMPTY);
     }
 
     private static Blocks bytes(Image image) {
@@ -178,7 +181,11 @@ class SnapshotsActorTest {
                 snapshotPlugin,
                 "pekko.actor.default-dispatcher",
                 0,
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                FeatureLevel.LATEST,
+                List.of(),
+                false,
+                List.of());
         return new ReplicaContext(group, GROUP, SELF, settings, Recovered.NOTHING, PLENTY, new OutboundRoutes() {
             @Override
             public RemoteSender snapshots(String node) {

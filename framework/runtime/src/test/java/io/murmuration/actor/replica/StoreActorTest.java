@@ -21,6 +21,7 @@ import io.murmuration.core.log.Logs;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
@@ -137,7 +138,11 @@ class StoreActorTest {
                 snapshots,
                 "pekko.actor.default-dispatcher",
                 0,
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                FeatureLevel.LATEST,
+                List.of(),
+                false,
+                List.of());
     }
 
     private ActorRef<StoreMessage> started() {

@@ -10,6 +10,7 @@ import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
@@ -113,7 +114,9 @@ final class WrittenTimeline {
         Members members = Members.NONE.withFeatureLevel(FeatureLevel.LATEST).withPredecessors(predecessors);
         EncodedState state = new EncodedState(1, "state", Blocks.of(new byte[1]));
         Blocks head = SnapshotFormat.toBlocks(
-                new Snapshot(log.groupId(), id, members, 0, 0, 0, 0, 0, List.of(), List.of(), state), Long.MAX_VALUE);
+                new Snapshot(
+                        log.groupId(), id, members, 0, 0, 0, 0, 0, List.of(), List.of(), state, ManagedState.EMPTY),
+                Long.MAX_VALUE);
         Held held = new Held(new SnapshotId(new Peer("n1", log.groupId()), id.index(), 0), id, head.size());
         return BackupFormat.write(log.group(), log.groupId(), held, head, 0)
                 .file()

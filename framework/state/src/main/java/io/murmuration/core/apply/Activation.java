@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * Applies a new configuration, which may activate a feature level or a machine version. Such an entry has no dry run
  * and cannot be refused, so work that needs admission is left to a timer.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class Activation {
     private Activation() {}
 

@@ -21,10 +21,10 @@ import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.PendingUpgrade;
-import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -37,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * The replicated state of a {@link Machine}. At a given index, it is the same on every node. Only an
  * {@link EntryApplier} advances it. Not thread-safe; on the hot path.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class AppliedState<S> {
     private final Blueprint<S> blueprint;
     private final OutcomeChain chain;

@@ -9,7 +9,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.internal.CellKeys;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * @param contents in a logged change, the {@link Codec#contents} of a command with an idempotency key
  * @param refusal why the leader has answered a request without its fold, or null
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record Change(
         Meta meta,
         Encoded command,

@@ -12,11 +12,11 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.CalledFold;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.LoggedWrapper;
 import io.murmuration.machine.internal.Refusals;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.StateWrapper;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,7 +60,6 @@ public final class Evaluator<S> {
         this.hasCalls = hasCalls(machine);
     }
 
-    @SuppressWarnings("deprecation") // EntityState is deprecated for users only
     private static boolean hasCalls(StateMachine<?> machine) {
         EntityState<?> entities = EntityState.in(machine.initial());
         return entities != null && Kinds.of(entities.schema()).hasCalls();
@@ -255,7 +254,6 @@ public final class Evaluator<S> {
     }
 
     /** Any fold may add a mutable component. Inspects only the application's wrappers around entities. */
-    @SuppressWarnings("deprecation") // EntityState is deprecated for users only
     private boolean hasMutableWrappers(S shared) {
         Object own = shared instanceof LoggedWrapper ? ((StateWrapper<?>) shared).content() : shared;
         return !(own instanceof EntityState<?>)
@@ -263,7 +261,7 @@ public final class Evaluator<S> {
                 && !codec.isImmutable(Objects.requireNonNull(own));
     }
 
-    @SuppressWarnings({"unchecked", "deprecation"}) // a copy of an S; EntityState is deprecated for users only
+    @SuppressWarnings("unchecked") // a copy of an S
     private S withCopiedWrappers(S shared) {
         Object wrappers = EntityState.withoutTable(Objects.requireNonNull(shared));
         Object copy = codec.decodeState(codec.encodeState(wrappers, Long.MAX_VALUE));

@@ -9,11 +9,11 @@ import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.Response;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * has the commands, also those that were rejected, so a change of the leader does not matter. A command also counts for
  * each entity that its calls change. Not replicated, and not thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class KeySample {
     /** The first kind has an empty name. */
     public record Entity(String kind, String key) {}

@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.function.IntFunction;
 
 /** Applies the entries that change the stored schema, and stops a release that would misread the state. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class SchemaEntries {
     /** The timers that one step of erasing a kind cancels. Replay depends on it: never change it. */
     private static final int TIMERS_MAX = 256;

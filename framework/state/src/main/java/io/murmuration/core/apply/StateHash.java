@@ -13,7 +13,7 @@ import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.hash.Digest;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCounters;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * <p>It omits two things that may differ between healthy members: the outcome chain, which depends on the application's
  * version, and the contents of cached replies, which depend on hash order. {@link DivergenceDetector} compares replies.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class StateHash {
     private static final int HASH_BYTES = 16;
 

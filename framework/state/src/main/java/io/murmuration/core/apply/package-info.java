@@ -2,8 +2,7 @@
  * Applies committed entries to the state and tracks client sessions (§8, thesis 6). The package has no Pekko
  * dependency, clock or I/O.
  *
- * <p>Internal. A type of this package may change in any build unless an API signature, the docs or a
- * {@code reference.conf} names it.
+ * <p>Internal: these types may change in any build.
  */
 @NullMarked
 package io.murmuration.core.apply;

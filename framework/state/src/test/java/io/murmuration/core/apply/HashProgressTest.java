@@ -10,7 +10,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -23,7 +23,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A comparison of a table that takes minutes to hash, on a manual clock. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 class HashProgressTest {
 
     private static final long TICK_NANOS = Duration.ofMillis(100).toNanos();

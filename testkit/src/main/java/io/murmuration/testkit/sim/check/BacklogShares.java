@@ -1,9 +1,9 @@
 package io.murmuration.testkit.sim.check;
 
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.Response;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.check.ManagedModel.Effect;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * Models which partitions may emit into a full backlog. It leaves out sizes in bytes, and effects whose fold it has not
  * seen, which can only admit more. Not thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class BacklogShares {
     private final Map<UUID, Object> emitters = new HashMap<>();
 

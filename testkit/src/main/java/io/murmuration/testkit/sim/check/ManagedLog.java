@@ -26,6 +26,7 @@ import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CalledFold;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.machine.internal.InvalidKeys;
@@ -36,7 +37,6 @@ import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.TimerKey;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.check.ManagedModel.Effect;
 import io.murmuration.testkit.sim.check.ManagedModel.Timer;
 import io.murmuration.testkit.sim.check.ManagedTally.Counted;
@@ -602,7 +602,6 @@ final class ManagedLog {
     }
 
     /** In a stored log of that one level, a timer builds the indices. */
-    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     private void beginIndexChanges() {
         EntityState<?> declared = EntityState.in(group.lastRelease().initial());
         if (declared != null

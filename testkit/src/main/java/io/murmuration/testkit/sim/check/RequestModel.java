@@ -1,10 +1,10 @@
 package io.murmuration.testkit.sim.check;
 
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Response;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.model.Invariant;
 import java.util.Collection;
 import java.util.Set;
@@ -13,7 +13,6 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** What requests and their answers add to a {@link ManagedModel}. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class RequestModel {
     /** A loss lasts, so it need not be looked for at every index. */
     private static final int CHECK_INTERVAL = 16;

@@ -3,7 +3,7 @@ package io.murmuration.testkit.sim.disk;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableFailed;
-import io.murmuration.machine.spi.KeyTree;
+import io.murmuration.machine.internal.KeyTree;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.nio.ByteBuffer;
@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * Simulates the table directory of a replica: the checkpoints and restored files that survive a crash. The tables that
  * are open belong to a {@link SimTableFiles}. Not thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class SimTableDisk {
     /** In election timeouts: longer than a replica waits for a transfer that the other node has abandoned. */
     public static final int RELEASE_TIMEOUTS = 150;

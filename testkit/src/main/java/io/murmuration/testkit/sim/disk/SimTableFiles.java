@@ -5,7 +5,7 @@ import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
-import io.murmuration.machine.spi.KeyTree;
+import io.murmuration.machine.internal.KeyTree;
 import io.murmuration.testkit.sim.disk.SimTableDisk.Flaw;
 import io.murmuration.testkit.sim.disk.SimTableDisk.Source;
 import io.murmuration.testkit.sim.model.Invariant;
@@ -26,9 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The {@link TableFiles} of one run of a simulated replica. An open table has only memory, so a crash loses all writes
  * that no checkpoint holds. Not thread-safe.
  */
-@SuppressWarnings("deprecation")
-public // the entity types of machine.spi are deprecated for users only
-final class SimTableFiles implements TableFiles {
+public final class SimTableFiles implements TableFiles {
     /** A read may return fewer bytes than asked for. */
     private static final int READ_BYTES_MAX = 333;
 

@@ -3,10 +3,9 @@ package io.murmuration.testkit.sim.model;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 
 /** The initial entity of a built-in machine whose results are predicted without the framework's folds. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public interface FoldModel {
     /** Throws a violation unless the model has the same result. Both states are plain entities. */
     void require(Object before, Command<?> command, Meta meta, Applied<?, ?> result);

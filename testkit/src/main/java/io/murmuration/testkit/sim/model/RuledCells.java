@@ -6,7 +6,6 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A model's entities under the rules that a replica gives to a fold or a query. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record RuledCells(Cells cells, FoldRules rules) implements Cells {
     public static Object of(Object state, FoldRules rules) {
         return States.with(state, new RuledCells(States.cells(state), rules));

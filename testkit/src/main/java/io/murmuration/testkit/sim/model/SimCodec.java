@@ -16,7 +16,7 @@ import io.murmuration.core.model.request.OmittedCommand;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.testkit.Reordered;
 import io.murmuration.testkit.sim.Violation;
 import java.nio.ByteBuffer;
@@ -38,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * nodes' reply caches can be compared. Each SimCall's command gets its own. If there is a production codec, every value
  * must first survive a round trip through it.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class SimCodec implements Codec {
     private static final int SNAPSHOT_BYTES_MAX = 5_000;
     /** Most chunks of a snapshot of entities should hold rows. */

@@ -2,8 +2,8 @@ package io.murmuration.testkit.sim.model;
 
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kinds;
-import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -80,7 +80,6 @@ public record SimGroup(
         return optional;
     }
 
-    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     public @Nullable Object initialEntity() {
         EntityState<?> entities = EntityState.in(machine().initial());
         return entities == null ? null : entities.schema().initial();
@@ -139,7 +138,6 @@ public record SimGroup(
     }
 
     /** Whether a release has kinds, tables, indices or requests. */
-    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     public boolean hasRows() {
         return releases.stream()
                 .flatMap(release -> Stream.ofNullable(EntityState.in(release.initial())))

@@ -4,9 +4,9 @@ import io.murmuration.core.apply.entities.LengthDigest;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.machine.internal.Kinds;
-import io.murmuration.machine.spi.EntityState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -20,7 +20,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Copies and compares the states of replicas, whose releases may declare different tables and indices. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class States {
     /** The bytes that precede the id of an index in the keys of its entries and its mark. */
     private static final int SPACE_BYTES = 3;

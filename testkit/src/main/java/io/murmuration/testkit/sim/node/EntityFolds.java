@@ -9,8 +9,8 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Maintenance;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.model.Invariant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * checks what only a machine of entities can get wrong. {@link ResultChecker} takes over once results are logged. Not
  * thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class EntityFolds implements StateMachine.Observer {
     /** A fold or two may pass before a snapshot is running that the next ones wait for. */
     private static final int FOLDS_OVER_BUDGET_MAX = 3;

@@ -4,10 +4,10 @@ import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.spi.EntityRefused;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.RuledCells;
 import io.murmuration.testkit.sim.model.SimCodec;
@@ -20,7 +20,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Checks queries and pages that a replica answers from its table, against the plain entities of the same state. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class EntityReads {
     /** Plain entities have no size in bytes, so only a page of a small table is sure to end at the same key. */
     private static final int COMPARED_ENTITIES_MAX = 200;

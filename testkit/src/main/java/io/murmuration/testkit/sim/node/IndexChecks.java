@@ -3,13 +3,13 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.IndexCheck;
 import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.spi.EntityRefused;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.States;
 import java.util.List;
@@ -18,7 +18,6 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the indices of one replica with its rows and its release. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class IndexChecks {
     private IndexChecks() {}
 

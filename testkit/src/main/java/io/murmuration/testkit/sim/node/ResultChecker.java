@@ -13,10 +13,10 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.KeyPrefixes;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.spi.EntityRefused;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.Incomparable;
 import io.murmuration.testkit.sim.Violation;
 import io.murmuration.testkit.sim.model.EffectIds;
@@ -43,7 +43,6 @@ import java.util.function.Supplier;
  * Follows the logged results in one run of a replica. It records the replica's dry runs in {@link LeaderFolds}, and
  * compares its state, and what it folds again for its observers, with the leader's fold. Not thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class ResultChecker implements FoldInterceptor {
     /** In between, only the cells of the last result are compared. */
     private static final int FULL_CHECK_INTERVAL = 16;

@@ -21,12 +21,14 @@ import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.client.ClientSettings;
 import io.murmuration.core.client.Effect;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.profile.FaultProfile;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -114,7 +116,11 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
                 "",
                 "",
                 0,
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                FeatureLevel.LATEST,
+                List.of(),
+                false,
+                List.of());
     }
 
     <S> GatewayReplica<S> replica(StateMachine<S> machine) {

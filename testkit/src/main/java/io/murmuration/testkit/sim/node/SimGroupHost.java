@@ -14,7 +14,9 @@ import io.murmuration.actor.gateway.GatewayReplica;
 import io.murmuration.actor.gateway.LogEncoder;
 import io.murmuration.actor.group.RemovalRule;
 import io.murmuration.spi.Ancestry;
+import io.murmuration.spi.CallObserver;
 import io.murmuration.spi.GroupHost;
+import io.murmuration.spi.HttpMemory;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -195,4 +197,30 @@ public final class SimGroupHost implements GroupHost {
         ((GatewayReplica<?>) replica)
                 .tellGroup(new GroupMessage.Supersede(UUID.fromString(groupId), UUID.fromString(successorId), nodes));
     }
+
+    @Override
+    public @Nullable CallObserver observer() {
+        return null;
+    }
+
+    @Override
+    public void excludeFromObservation(String group) {}
+
+    /** The finding changes nothing that a simulation checks. */
+    @Override
+    public void reportNoRedundancy(String group, @Nullable String message) {}
+
+    @Override
+    public boolean isStarved() {
+        return false;
+    }
+
+    @Override
+    public @Nullable HttpMemory httpMemory() {
+        return null;
+    }
+
+    /** A simulated node has no settings that could refuse a group. */
+    @Override
+    public void requireStartable(Group<?> group) {}
 }

@@ -27,7 +27,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.testkit.sim.disk.SimDisk;
 import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.model.SimGroup;
@@ -45,7 +45,6 @@ import org.jspecify.annotations.Nullable;
  * only while the process of its {@link SimHost} runs. The production {@link ReplicaLifecycle} decides when the replica
  * starts and stops. Not thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class SimNode {
     private final SimHost host;
     private final int place;

@@ -4,7 +4,7 @@ import io.murmuration.actor.table.ChangesBudget;
 import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.model.flow.LinkWindow;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * Chooses where the processes of a run keep their entities, and how little memory they have for changes. It uses its
  * own random stream. Not thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class TableProfile {
     /** This many other replicas share the heap for changes. Folding often pauses while they lend none of it. */
     private static final int NEIGHBOURS = 127;

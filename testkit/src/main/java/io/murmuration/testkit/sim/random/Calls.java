@@ -11,7 +11,6 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Describes the simulator's calls to workloads and listeners. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class Calls {
     private Calls() {}
 

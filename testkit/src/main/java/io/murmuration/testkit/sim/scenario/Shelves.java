@@ -20,9 +20,9 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.Table;
 import io.murmuration.machine.internal.Batches;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.IndexStates;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.sim.Workload;
@@ -339,7 +339,6 @@ public final class Shelves implements Workload {
         return found.equals(modelOf(shelves));
     }
 
-    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     public static boolean answersMatch(Entities<Shelf> state) {
         List<Clerk> clerks = state.kind("clerks", Clerk.class).page(KeyRange.all()).entries().stream()
                 .map(Page.Entry::entity)

@@ -29,7 +29,6 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the effects after a cut as {@code restore --until} does, and compares them with what receivers have seen. */
-@SuppressWarnings("deprecation") // Relayed is deprecated for users only
 record OutcomeListChecker(
         ServiceSimulation simulation,
         CommittedLogs logs,

@@ -3,9 +3,9 @@ package io.murmuration.testkit.sim.shards;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.RowCount;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.PageSource;
 import io.murmuration.machine.spi.EntityRefused;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.model.Invariant;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Checks a merged page against the states that the shards had during its call. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class PageChecker {
     /** A page with fewer of the simulator's small rows cannot have ended at its size. */
     private static final int ENTITIES_BELOW_SIZE = 50;

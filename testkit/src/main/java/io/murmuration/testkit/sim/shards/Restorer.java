@@ -10,7 +10,7 @@ import io.murmuration.data.archive.Cut;
 import io.murmuration.data.archive.LogReplay;
 import io.murmuration.data.archive.StandIn;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.spi.Relayed;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * Replays a shard up to a cut as {@code restore --until} does, without the application's machine or values, and
  * compares it with what a replica had. Not thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class Restorer {
     /**
      * A shard at a cut.

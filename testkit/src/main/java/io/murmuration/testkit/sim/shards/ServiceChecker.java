@@ -14,8 +14,8 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.RowCount;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.RequestOrAnswer;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.shard.ShardState;
 import io.murmuration.testkit.sim.check.RecordedCallers;
 import io.murmuration.testkit.sim.engine.SimEngine;
@@ -43,7 +43,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the histories of the shards: while they grow, and against each other at the end. Not thread-safe. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class ServiceChecker implements SimObserver {
     private final ServiceSimulation simulation;
     private final SimEngine engine;

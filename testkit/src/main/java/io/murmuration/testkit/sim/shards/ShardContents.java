@@ -9,7 +9,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.sharding.shard.ShardState;
 import io.murmuration.testkit.sim.model.SimCodec;
 import io.murmuration.testkit.sim.shards.TracedService.Traced;
@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param wrappers the mailbox and the {@link History}
  * @param rows the entities, rows, indices, events, timers, effects and idempotency keys
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 record ShardContents(Object wrappers, LogTime time, ManagedState managed, List<Row> rows) {
     static ShardContents of(AppliedState<?> state) {
         List<Row> rows = new ArrayList<>();

@@ -12,12 +12,12 @@ import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.RowCount;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.FromCaller;
 import io.murmuration.machine.internal.InheritedLimits;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.PageSource;
 import io.murmuration.machine.internal.RequestOrAnswer;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.StateWrapper;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  * Wraps a service so that each shard's state has its {@link History}, and each command of a caller or a fold a unique
  * id. The checks thereby do not depend on the identities that production code gives to sent commands.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class TracedService {
     /** Begins the name of a caller that tests the log, and that the application does not see. */
     private static final String MADE_UP = "#";

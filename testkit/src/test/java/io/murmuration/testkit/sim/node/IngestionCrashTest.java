@@ -23,7 +23,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.testkit.sim.disk.SimDisk;
 import io.murmuration.testkit.sim.disk.SimTableDisk;
 import io.murmuration.testkit.sim.disk.SimTableFiles;
@@ -36,7 +36,6 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Crashes a replica at each step of an ingestion in turn, and restarts it. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class IngestionCrashTest implements TableSnapshots.Heads {
     private static final int ENTITIES = 12;
     private static final int CHUNK_BYTES = 50;

@@ -45,7 +45,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.testkit.sim.disk.SimDisk;
 import io.murmuration.testkit.sim.model.SimCodec;
 import java.lang.reflect.InvocationHandler;
@@ -64,7 +64,6 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Rules of a Machine whose table is on a simulated disk, which a group that keeps receiving entries would hide. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class TableOnDiskTest {
     private static final UUID ID = new UUID(1, 1);
     private static final long NODE_BYTES = 512 << 10;

@@ -51,7 +51,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.spi.KeyTree;
+import io.murmuration.machine.internal.KeyTree;
 import io.murmuration.testkit.sim.disk.SimDisk;
 import io.murmuration.testkit.sim.disk.SimTableFiles;
 import io.murmuration.testkit.sim.model.Redeployment;
@@ -797,7 +797,6 @@ final class UnreadableEntitiesTest {
         }
 
         /** The same rows, in a table that this release decodes. */
-        @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
         Image<?> own(Image<?> image) {
             RowTable table = Objects.requireNonNull(RowTable.of(image.state()));
             List<KeyTree.Node<byte[]>> rows = new ArrayList<>();

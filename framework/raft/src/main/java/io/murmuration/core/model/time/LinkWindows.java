@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * The {@link LinkWindow}s, {@link WaitingLine}s, {@link CatchUps}, {@link Fitness} and {@link PeerClocks} that the
- * groups of one node share. It belongs to flow control, but released signatures name it in this package. Thread-safe.
+ * groups of one node share. Thread-safe.
  */
 public final class LinkWindows {
     private final Map<String, LinkWindow> entries = new HashMap<>();

@@ -10,19 +10,18 @@ import io.murmuration.core.model.hash.Digest;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.IndexCheck;
 import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
-import io.murmuration.machine.spi.EntityState;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Hashes the entities of one state in constant memory, while its replica continues. It must be closed. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class EntityHash implements AutoCloseable {
     private final RowTable table;
     private final RowCursor rows;

@@ -1,6 +1,6 @@
 package io.murmuration.core.apply.entities;
 
-import io.murmuration.machine.spi.KeyTree;
+import io.murmuration.machine.internal.KeyTree;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ends disjoint ranges: the first key after each, by its lowest key
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 record Gaps(KeyTree<byte[]> ends, int bytes) {
     static final Gaps NONE = new Gaps(KeyTree.empty(), 0);
 

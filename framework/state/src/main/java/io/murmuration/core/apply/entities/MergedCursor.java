@@ -2,14 +2,13 @@ package io.murmuration.core.apply.entities;
 
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
-import io.murmuration.machine.spi.KeyTree;
+import io.murmuration.machine.internal.KeyTree;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the rows on disk with the changes in the heap laid over them. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class MergedCursor implements RowCursor {
     private final Iterator<KeyTree.Node<byte[]>> changes;
     private final RowCursor stored;

@@ -2,7 +2,7 @@ package io.murmuration.core.apply.entities;
 
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
-import io.murmuration.machine.spi.KeyTree;
+import io.murmuration.machine.internal.KeyTree;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a range of a table in either direction. It jumps over the table's {@link Gaps}, and adds those that it finds.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class RangeCursor implements RowCursor {
     private final RowTable table;
     private final boolean descending;

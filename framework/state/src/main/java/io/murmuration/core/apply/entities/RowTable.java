@@ -12,16 +12,16 @@ import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
+import io.murmuration.machine.internal.EntityTable;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.IndexCheck;
+import io.murmuration.machine.internal.KeyTree;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.StoredRows;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.machine.spi.EntityRefused;
-import io.murmuration.machine.spi.EntityState;
-import io.murmuration.machine.spi.EntityTable;
-import io.murmuration.machine.spi.KeyTree;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * deletions included. A dry run therefore needs no copy: its changes only extend its own tree. The changes that a
  * snapshot has written stay in the tree as a cache, until it has used up its heap or {@linkplain Backing#spill spills}.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class RowTable implements Cells, StoredRows {
     /** What a change takes in the heap besides its key and value: a node and two array headers. */
     private static final int CHANGE_OVERHEAD_BYTES = 80;

@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A new limit is a check, an entry in one of the lists, and a row in {@link FailureCause}. Not thread-safe; on the
  * hot path.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class Admission {
     private static final int REASON_CHARS_MAX = 800;
 

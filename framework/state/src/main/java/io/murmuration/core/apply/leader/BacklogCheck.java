@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the backlog has room for the effects of a change. The limit depends on the command's origin, and a
  * partition that holds little passes all but the limit of one key.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class BacklogCheck {
     private final AppliedState<?> state;
     private final MachineOptions.Backlog declared;

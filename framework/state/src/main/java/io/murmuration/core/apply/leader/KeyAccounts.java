@@ -12,9 +12,9 @@ import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.ApplicationErrors;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.RefusalCause;
-import io.murmuration.machine.spi.EntityState;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * Adds the partition of a command to its idempotency key, because replicas neither decode commands nor share the
  * leader's rule. It also decides which keys a machine refuses. Not thread-safe; on the hot path.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class KeyAccounts {
     private final AppliedState<?> state;
     private final StateMachine<?> machine;

@@ -10,7 +10,6 @@ import io.murmuration.machine.spi.Relayed;
 import java.util.Objects;
 
 /** Where a command comes from. The last three may come from this group or from another shard. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public enum Origin {
     CALLER,
     TIMER,

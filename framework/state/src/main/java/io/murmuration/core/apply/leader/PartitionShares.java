@@ -16,11 +16,11 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.ApplicationErrors;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.RequestOrAnswer;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.internal.TimerKey;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
 import java.util.HashMap;
 import java.util.Map;
@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * admitted while it is small, however much the others hold. Only the leader counts, and nothing is stored. Not
  * thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class PartitionShares {
     /** A partition may use a reserve while it holds less than this part of what is left. */
     private static final int PARTS = 8;

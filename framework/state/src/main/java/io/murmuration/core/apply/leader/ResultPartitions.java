@@ -9,8 +9,8 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Partitions;
-import io.murmuration.machine.spi.EntityState;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Keeps the result of an effect in the partition that has emitted it. Results are not routed, so any other would be
  * applied only for as long as both partitions share a shard.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class ResultPartitions {
     private final Partitions rule;
     private final @Nullable EntityState<?> entities;

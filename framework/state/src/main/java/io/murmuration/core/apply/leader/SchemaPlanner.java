@@ -241,7 +241,6 @@ final class SchemaPlanner {
     }
 
     /** Only the state of the dry runs refuses a row. */
-    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     private static boolean acceptsNextRows(String id, AppliedState<?> latest) {
         try {
             var _ = Objects.requireNonNull(latest.schema())

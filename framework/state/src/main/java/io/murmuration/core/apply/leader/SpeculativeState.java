@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * The leader's state after the entries that it has decided on, committed or not. Each command is evaluated on it,
  * admitted, and applied to it. Not thread-safe; on the hot path.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class SpeculativeState {
     private static final long REPLY_BYTES_MAX = 32 << 10;
 

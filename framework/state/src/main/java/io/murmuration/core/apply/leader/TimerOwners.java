@@ -3,14 +3,13 @@ package io.murmuration.core.apply.leader;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.TimerKey;
-import io.murmuration.machine.spi.EntityState;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a timer from changing another entity than the one that has scheduled it, as after a changed key function. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class TimerOwners {
     private final @Nullable Kinds kinds;
 

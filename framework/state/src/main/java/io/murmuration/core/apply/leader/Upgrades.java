@@ -24,7 +24,6 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what the leader logs for the {@link PendingUpgrade} of its speculative state. Not thread-safe. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class Upgrades {
 
     static final Payload UPGRADE = new Payload.SchemaChanged(new SchemaChange(Step.UPGRADE, "").text());

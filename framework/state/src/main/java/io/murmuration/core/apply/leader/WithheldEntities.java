@@ -15,7 +15,6 @@ import java.util.TreeMap;
  * refusal is logged, so a report that is late, doubled or lost cannot make replicas diverge. It holds one bounded
  * report for each member. Not thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class WithheldEntities {
     private record Report(Set<String> keys, long expiresAt) {}
 

@@ -18,8 +18,8 @@ import io.murmuration.machine.Action;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.LoggedWrapper;
-import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * Turns the {@link Operations} of one result into a change of a state. It changes nothing, and ignores the release's
  * folds and declarations. Not thread-safe; on the hot path.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class ResultReader {
 
     /** It keeps replaced values until they exceed this size. */

@@ -17,9 +17,9 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.internal.CalledFold;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.LoggedWrapper;
 import io.murmuration.machine.internal.Refusals;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.StateWrapper;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  * bytes on other members, so a delta refers only to a value that this writer has logged. It must therefore be dropped
  * when the log departs from its results. Not thread-safe; on the hot path.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class ResultWriter {
 
     /** A smaller value is always logged whole. */

@@ -5,12 +5,12 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.internal.TypeHistory;
-import io.murmuration.machine.spi.EntityState;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +26,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Describes a release of a machine of entities. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class DeclaredSchema {
     /** A description is one log entry. Beyond this size, it has only a hash of each shape, and then none. */
     private static final int SHAPES_BYTES_MAX = 48 << 10;

@@ -10,6 +10,7 @@ import io.murmuration.core.model.MachineRpc.SchemaReport;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.IndexEditCheck;
 import io.murmuration.machine.internal.IndexStates;
@@ -24,7 +25,6 @@ import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.machine.spi.EntityRefused;
-import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
  * Follows the stored schema of one state of entities, and how this release differs from it. It reads the store only
  * after that schema or an index has changed, so a command costs nothing. Not thread-safe.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class ReplicaSchema {
     private final StateMachine<?> machine;
     private final Codec codec;

@@ -1,14 +1,9 @@
-package io.murmuration.machine.spi;
+package io.murmuration.machine.internal;
 
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An immutable table of entities. Its keys are {@linkplain io.murmuration.machine.Keys#isValid valid}.
- *
- * @deprecated Internal. Read entities through {@link io.murmuration.machine.Entities}.
- */
-@Deprecated(since = "0.4.0")
+/** An immutable table of entities. Its keys are {@linkplain io.murmuration.machine.Keys#isValid valid}. */
 public interface EntityTable {
     /** {@return how many entities exist} */
     long size();

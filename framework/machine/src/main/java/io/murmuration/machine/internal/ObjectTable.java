@@ -1,16 +1,13 @@
-package io.murmuration.machine.spi;
+package io.murmuration.machine.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.murmuration.machine.internal.CellKeys;
-import io.murmuration.machine.internal.Cells;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The table of a machine that runs as plain Java. A replica replaces it with one that encodes its entities. */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 record ObjectTable(KeyTree<Object> tree, long size) implements Cells {
     static final EntityTable EMPTY = new ObjectTable(KeyTree.empty(), 0);
 

@@ -1,4 +1,4 @@
-package io.murmuration.machine.spi;
+package io.murmuration.machine.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 class KeyTreeTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})

@@ -1,4 +1,4 @@
-package io.murmuration.machine.spi;
+package io.murmuration.machine.internal;
 
 import io.murmuration.machine.Keys;
 import java.util.Map;
@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param commandKey names a command's entity
  * @param queryKeys the key function of each query type that reads one entity
  * @param <E> the type of an entity
- * @deprecated Internal. Declare entities with {@link io.murmuration.machine.Entities#startingFrom}.
  */
-@Deprecated(since = "0.4.0")
 public record EntitySchema<E>(
         E initial,
         Class<?> commands,

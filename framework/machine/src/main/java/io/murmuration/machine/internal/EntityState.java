@@ -1,4 +1,4 @@
-package io.murmuration.machine.spi;
+package io.murmuration.machine.internal;
 
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.KeyRange;
@@ -7,12 +7,7 @@ import io.murmuration.machine.Page;
 import io.murmuration.machine.RowPage;
 import io.murmuration.machine.RowRange;
 import io.murmuration.machine.Rows;
-import io.murmuration.machine.internal.CellKeys;
-import io.murmuration.machine.internal.Cells;
-import io.murmuration.machine.internal.KindView;
-import io.murmuration.machine.internal.Kinds;
-import io.murmuration.machine.internal.PageQuery;
-import io.murmuration.machine.internal.RangeSpec;
+import io.murmuration.machine.spi.StateWrapper;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,9 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param schema what the machine has declared
  * @param table the entities
  * @param <E> the type of an entity
- * @deprecated Internal. Use {@link Entities}.
  */
-@Deprecated(since = "0.4.0")
 @SuppressWarnings("unchecked") // the table holds what the folds have returned
 public record EntityState<E>(EntitySchema<E> schema, EntityTable table) implements Entities<E> {
 

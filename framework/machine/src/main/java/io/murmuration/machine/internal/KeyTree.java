@@ -1,4 +1,4 @@
-package io.murmuration.machine.spi;
+package io.murmuration.machine.internal;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -12,9 +12,7 @@ import org.jspecify.annotations.Nullable;
  * not be modified.
  *
  * @param <V> the type of the values
- * @deprecated Internal. Use a persistent sorted map, such as {@code TreePMap} of PCollections.
  */
-@Deprecated(since = "0.4.0")
 public final class KeyTree<V> {
     private final @Nullable Node<V> root;
 

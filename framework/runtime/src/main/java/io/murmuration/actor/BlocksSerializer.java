@@ -1,9 +1,0 @@
-package io.murmuration.actor;
-
-/**
- * Keeps configurations that name this class working.
- *
- * @deprecated Remove the setting; {@code reference.conf} registers the serializer.
- */
-@Deprecated(since = "0.2.0")
-final class BlocksSerializer extends io.murmuration.actor.format.BlocksSerializer {}
