@@ -3,6 +3,7 @@ package io.murmuration.actor.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -127,6 +128,9 @@ final class SettingsCheckTest {
                 "journal.class",
                 "journal.replay-dispatcher",
                 "snapshot-store.io-dispatcher",
+                "found",
+                "loops.executor",
+                "machine-dispatcher.executor",
                 "effects-dispatcher.type",
                 "entities.hash-dispatcher.executor"
             })
@@ -146,6 +150,23 @@ final class SettingsCheckTest {
         } finally {
             kit.shutdownTestKit();
         }
+    }
+
+    @Test
+    void aSerializerWhoseClassIsMissingFailsTheStart() {
+        String missing = "io.murmuration.actor.RecordSerializer";
+        Config config = ConfigFactory.parseMap(Map.of("pekko.actor.serializers.murmuration-record", missing))
+                .withFallback(with("node = n1, members = [n1]"));
+
+        assertThatThrownBy(() -> {
+                    ActorTestKit kit = ActorTestKit.create(config);
+                    try {
+                        Murmuration.get(kit.system()).client("sum", Change.class);
+                    } finally {
+                        kit.shutdownTestKit();
+                    }
+                })
+                .hasStackTraceContaining("ClassNotFoundException: " + missing);
     }
 
     private static Config with(String settings) {
