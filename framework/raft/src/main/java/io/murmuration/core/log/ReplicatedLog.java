@@ -467,11 +467,6 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
-    /** Records that a follower is pulling this node's snapshot at the given index. */
-    public List<Effect> pulled(Peer peer, long index, long now) {
-        return pulled(peer, index, 0, now);
-    }
-
     /** Records that a follower is pulling this node's snapshot at the given index, and has this fraction of it. */
     public List<Effect> pulled(Peer peer, long index, double fraction, long now) {
         if (leader != null) {
