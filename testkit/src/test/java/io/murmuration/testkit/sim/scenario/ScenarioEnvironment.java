@@ -3,6 +3,8 @@ package io.murmuration.testkit.sim.scenario;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.election.Role;
+import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.time.LocalTimeoutException;
 import io.murmuration.testkit.sim.Violation;
 import io.murmuration.testkit.sim.check.InvariantChecker;
@@ -20,7 +22,9 @@ import io.murmuration.testkit.sim.scenario.ScenarioNetwork.Envelope;
 import io.murmuration.testkit.sim.scenario.ScenarioTimers.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -47,6 +51,10 @@ public final class ScenarioEnvironment implements Environment {
     private final List<ScenarioMailboxes> locals = new ArrayList<>();
     private final ScenarioTimers timers = new ScenarioTimers();
     private final ScenarioMessageLog messageLog;
+
+    /** By sender and receiver. A leader's lineage arrives with its messages, so that scripts need not count it. */
+    private final Map<List<SimNode>, Wire> lineages = new HashMap<>();
+
     private NodeLimits limits = NodeLimits.WIDE;
     private long fences;
     private long now;
@@ -92,7 +100,13 @@ public final class ScenarioEnvironment implements Environment {
     @Override
     public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
         Envelope envelope = new Envelope(node, node(other), to, message);
-        if (network.isCut(node.name(), other)) {
+        if (message.body() instanceof LogRpc.TypesKnown || message.body() instanceof LogRpc.ConfirmLevel) {
+            // All nodes run one release, so an announcement changes nothing.
+            return;
+        }
+        if (message.body() instanceof LogRpc.LineageIs) {
+            lineages.put(List.of(node, node(other)), message);
+        } else if (network.isCut(node.name(), other)) {
             messageLog.record(envelope, false);
         } else {
             network.add(envelope);
@@ -272,7 +286,20 @@ public final class ScenarioEnvironment implements Environment {
         boolean listening = envelope.to().hears(envelope.actor());
         messageLog.record(envelope, listening);
         if (listening) {
+            deliverLineage(envelope);
             act(envelope.to(), () -> envelope.to().receive(envelope.actor(), envelope.message()));
+        }
+    }
+
+    private void deliverLineage(Envelope envelope) {
+        Wire lineage = lineages.get(List.of(envelope.from(), envelope.to()));
+        ReplicatedLog log = envelope.to().log();
+        if (lineage != null
+                && log != null
+                && envelope.message().body() instanceof LogRpc.FromLeader message
+                && message.term() == ((LogRpc) lineage.body()).term()
+                && message.term() >= log.fence()) {
+            act(envelope.to(), () -> envelope.to().receive(ActorKind.LOG, lineage));
         }
     }
 

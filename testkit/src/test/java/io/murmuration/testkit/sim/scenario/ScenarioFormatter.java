@@ -175,8 +175,8 @@ final class ScenarioFormatter {
         if (rpc instanceof LogRpc.ReleaseChecked checked) {
             return ("release checked at " + checked.sequence() + " " + checked.problem()).strip();
         }
-        if (rpc instanceof LogRpc.TypesKnown known) {
-            return "known types " + known.types() + " (term " + known.term() + ")";
+        if (rpc instanceof LogRpc.LineageWanted) {
+            return "send the lineage (term " + rpc.term() + ")";
         }
         return "refused, current term is " + rpc.term();
     }

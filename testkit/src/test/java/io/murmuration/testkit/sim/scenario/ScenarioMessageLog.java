@@ -2,8 +2,10 @@ package io.murmuration.testkit.sim.scenario;
 
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.StoreMessage;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.RouteProbe;
 import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.SnapshotRpc;
@@ -11,6 +13,7 @@ import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.Message;
 import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.profile.NodeLimits;
 import io.murmuration.testkit.sim.scenario.ScenarioNetwork.Envelope;
 import java.util.HashSet;
 import java.util.Set;
@@ -47,8 +50,8 @@ final class ScenarioMessageLog {
     }
 
     /**
-     * Omits bootstrap messages, route probes, heartbeats of a known leader, empty appends, and repetitions within a
-     * term.
+     * Omits bootstrap messages, route probes, heartbeats of a known leader, empty appends, repetitions within a term,
+     * and outcome hashes unless the script has set their interval.
      */
     private boolean isNotable(Envelope envelope, Rpc body, boolean arrives) {
         String route = envelope.from().name() + ">" + envelope.to().name() + ">" + arrives;
@@ -57,6 +60,10 @@ final class ScenarioMessageLog {
         }
         if (RouteProbe.in(body) != null) {
             return false;
+        }
+        if (body instanceof MachineRpc.OutcomeHash) {
+            return envelope.from().environment().limits().machine().hashEvery()
+                    != NodeLimits.WIDE.machine().hashEvery();
         }
         if (body instanceof ElectionRpc.Heartbeat beat) {
             return seen.add(route + " leads " + beat.term());
@@ -108,6 +115,9 @@ final class ScenarioMessageLog {
     static String inside(Object message) {
         if (message instanceof SnapshotsMessage.Compact compact) {
             return "compact to " + ScenarioFormatter.of(compact.snapshot());
+        }
+        if (message instanceof StoreMessage.Write write) {
+            return "write " + write.sequence();
         }
         if (message instanceof SnapshotsMessage.MembersAre) {
             return "the members";

@@ -146,13 +146,14 @@ final class ScenarioObserver implements SimObserver {
         for (StoreRecord record : records) {
             if (!reading && record instanceof StoreRecord.Founded) {
                 transcript.event(node.name(), ActorKind.GROUP.word(), "belongs to the group");
-            } else if (!reading && !(record instanceof StoreRecord.Prepared)) {
+            } else if (!reading && !of(record).isEmpty()) {
                 transcript.event(node.name(), ActorKind.STORE.word(), "has on disk: " + of(record));
             }
         }
         checker.durable(node, records);
     }
 
+    /** Empty for the records that scenarios omit. */
     private static String of(StoreRecord record) {
         if (record instanceof EntriesAppended appended) {
             return ScenarioFormatter.ids(
