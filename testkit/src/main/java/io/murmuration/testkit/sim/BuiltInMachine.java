@@ -141,11 +141,11 @@ enum BuiltInMachine {
                             .keyed(isSharded() ? Wallets::key : Jobs::key)
                             .withoutEncoding()
                             .seed(seed))
-                    .runQuietly(wallets);
+                    .runQuietly(isSharded() ? wallets : wallets.workload());
         }
         if (this == TABLES || this == SHARDED_TABLES) {
             Shelves shelves = new Shelves(seed, isSharded());
-            return settings.apply(clusterOf(shelves).seed(seed)).runQuietly(shelves);
+            return settings.apply(clusterOf(shelves).seed(seed)).runQuietly(isSharded() ? shelves : shelves.workload());
         }
         if (this == FEED || this == SHARDED_FEED) {
             Tallies tallies = new Tallies(seed);
@@ -170,14 +170,14 @@ enum BuiltInMachine {
             return settings.apply(SimulatedCluster.of(Registers.machine())
                             .withoutEncoding()
                             .seed(seed))
-                    .runQuietly(Registers::next);
+                    .runQuietly(Registers.workload());
         }
         Jobs jobs = new Jobs(seed);
         SimulatedCluster<Long> cluster = mixing(jobs.releases());
         if (jobs.emits()) {
             cluster = cluster.handling(Jobs.Mail.class, jobs.handler());
         }
-        return settings.apply(cluster.withoutEncoding().seed(seed)).runQuietly(jobs::nextOfSeed);
+        return settings.apply(cluster.withoutEncoding().seed(seed)).runQuietly(jobs.workload());
     }
 
     private static <S> SimulatedCluster<S> mixing(List<StateMachine<S>> releases) {

@@ -139,5 +139,10 @@ public enum Fault {
      * Not a fault, and only in runs that name it: in some of them, an operator holds and releases timers, effects and
      * projections. No work may start after a confirmed hold, and all must run after the release.
      */
-    HOLD
+    HOLD,
+    /**
+     * Not a fault, and only for the machines of the command line: the group starts from the disks that an older release
+     * has left, with logs that differ. One member may stay down until the faults end.
+     */
+    OLDER_RELEASE
 }

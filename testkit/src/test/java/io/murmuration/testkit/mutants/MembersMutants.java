@@ -115,7 +115,14 @@ final class MembersMutants {
                             "feature levels",
                             "a leader works by rules that it no longer has")
                     .patch("core/log/Leader.java", "!floor.isApplied() || overloaded(", "overloaded(")
-                    .caughtBy(Invariant.FLOOR_FIRST));
+                    .caughtBy(Invariant.FLOOR_FIRST),
+            Mutant.of(
+                            "old sessions numbered by today's rule",
+                            "stored logs",
+                            "their commands are refused in the replay")
+                    .patch("core/apply/EntryApplier.java", "state.rules().hashesSessions() ?", "true ?")
+                    .withJobs("OLDER_RELEASE")
+                    .caughtBy(Invariant.STORED_LOG));
 
     private MembersMutants() {}
 }

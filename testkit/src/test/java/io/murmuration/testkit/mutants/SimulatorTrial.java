@@ -127,7 +127,7 @@ public final class SimulatorTrial implements Trial {
                 runShards(seed);
             } else if (jobs) {
                 Jobs machine = new Jobs(seed);
-                runGroup(jobs(machine), seed, machine::nextOfSeed);
+                runGroup(jobs(machine), seed, machine.workload());
             } else {
                 runGroup(SimulatedCluster.of(Chain.machine()), seed, Chain::next);
             }
@@ -225,7 +225,7 @@ public final class SimulatorTrial implements Trial {
                             .handling(Wallets.Notice.class, Wallets::handle)
                             .keyed(Jobs::key),
                     seed,
-                    wallets);
+                    wallets.workload());
         }
     }
 

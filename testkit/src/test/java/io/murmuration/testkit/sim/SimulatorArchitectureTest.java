@@ -39,6 +39,8 @@ final class SimulatorArchitectureTest {
                 .definedBy(SIM + ".check")
                 .layer("engine")
                 .definedBy(SIM + ".engine")
+                .layer("older")
+                .definedBy(SIM + ".older")
                 .layer("feed")
                 .definedBy(SIM + ".feed")
                 .layer("availability")
@@ -94,7 +96,10 @@ final class SimulatorArchitectureTest {
                         "engine",
                         "availability",
                         "feed",
+                        "older",
                         "recovery")
+                .whereLayer("older")
+                .mayOnlyAccessLayers("vocabulary", "model", "profile", "disk", "node", "check", "engine")
                 .whereLayer("feed")
                 .mayOnlyAccessLayers("vocabulary", "model", "profile", "disk", "node", "engine")
                 .whereLayer("availability")

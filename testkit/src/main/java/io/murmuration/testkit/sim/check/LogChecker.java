@@ -86,6 +86,26 @@ final class LogChecker {
         return committed.size();
     }
 
+    /** Takes the entries that were committed before the run, and the configuration that has committed the last. */
+    void committedEarlier(List<Entry> entries, Members members) {
+        entries.forEach(entry -> committed.add(entry.id()));
+        safe.put(committed(), members);
+    }
+
+    /** Takes a journal that was written before the run, and has its whole log in one record. */
+    void storedEarlier(SimNode node, Peer self, List<StoreRecord> records) {
+        durable(node, disks.computeIfAbsent(self, _ -> new ArrayList<>()), records);
+        for (StoreRecord record : records) {
+            if (record instanceof EntriesAppended(List<Entry> entries)) {
+                EntryId previous = EntryId.NONE;
+                for (Entry entry : entries) {
+                    created.put(entry.id(), new Created(entry, previous));
+                    previous = entry.id();
+                }
+            }
+        }
+    }
+
     // ---- writes
 
     void writes(SimNode node, StoreRecord record) {
@@ -160,7 +180,10 @@ final class LogChecker {
     }
 
     void durable(SimNode node, List<StoreRecord> records) {
-        List<EntryId> disk = disk(node);
+        durable(node, disk(node), records);
+    }
+
+    private void durable(SimNode node, List<EntryId> disk, List<StoreRecord> records) {
         for (StoreRecord record : records) {
             if (record instanceof EntriesAppended appended) {
                 int kept = (int) appended.first().index() - 1;

@@ -8,6 +8,7 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.testkit.sim.model.SimGroup;
@@ -34,6 +35,18 @@ public abstract class RaftChecker implements SimObserver {
         this.logs = new LogChecker(group, elections, configurations);
         this.quiescence = quiescence;
         this.activations = new ActivationChecker(group, configurations);
+    }
+
+    /** Before the run, these entries were committed, the last one in this configuration. No leader may lack them. */
+    public void committedEarlier(List<Entry> entries, Members members) {
+        logs.committedEarlier(entries, members);
+    }
+
+    /** Before the run, a member has written this journal, whose last configuration is {@code members}. */
+    public void storedEarlier(SimNode node, Peer self, List<StoreRecord> records, Members members) {
+        elections.durable(node, records);
+        logs.storedEarlier(node, self, records);
+        configurations.changed(node, members);
     }
 
     void requireDurable(long index, String why) {

@@ -260,6 +260,14 @@ public final class SimEngine {
         network.calm();
     }
 
+    /** Prepares a run. The faults of disks, mailboxes and effects begin afterwards. */
+    public void withoutFaults(Runnable preparation) {
+        boolean before = calm;
+        calm = true;
+        preparation.run();
+        calm = before;
+    }
+
     public boolean isCalm() {
         return calm;
     }

@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.engine;
 
 import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.election.OlderPeerCheck.OlderPeer;
 import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.time.LocalTimeoutException;
@@ -39,10 +40,13 @@ public final class ViolationReports {
         if (thrown instanceof TableFailed failure) {
             node.disk().tables().requireExplained(node.name(), node.reseeds(), failure);
         }
-        boolean expected = thrown instanceof FoldFailed
-                ? node.environment().mayFailToFold(node)
-                : thrown instanceof Diverged && node.environment().observer().hasForked();
-        if (!expected && !(thrown instanceof LocalTimeoutException || thrown instanceof TableFailed)) {
+        boolean expected = switch (thrown) {
+            case FoldFailed _ -> node.environment().mayFailToFold(node);
+            case Diverged _ -> node.environment().observer().hasForked();
+            case OlderPeer _ -> node.environment().meetsOlderPeers();
+            default -> thrown instanceof LocalTimeoutException || thrown instanceof TableFailed;
+        };
+        if (!expected) {
             throw new Violation("CORE", String.valueOf(thrown.getMessage()), thrown);
         }
         trace.accept(node.name() + " stops its replica: " + thrown.getMessage());

@@ -53,6 +53,7 @@ public enum Invariant {
     WAKES("A quiescent replica has caught up, and wakes when a replica that it relies on stops."),
     FEATURE_LEVEL("The feature level never decreases, and exceeds the floor only while all members allow it."),
     FLOOR_FIRST("A leader logs no session, command, tick or result, and runs no dry run or effect, below the floor."),
+    STORED_LOG("Every command that an older release has committed takes effect at its index."),
     ENCODING("Every command, reply and state is unchanged after encoding and decoding."),
     STILL_STATE("Nothing is folded into a mutable state while its snapshot is being encoded."),
     COMMIT_SURVIVES("A replica never drops an entry stored as committed, or serves a read from before it."),

@@ -145,6 +145,13 @@ public final class SimCodec implements Codec {
         return Encodings.of(encoded);
     }
 
+    /** Encodes the command of a call that no Gateway submits. */
+    public Encoded logged(SimCall call) {
+        Encoded encoded = asked(Objects.requireNonNull(call.command));
+        calls.put(encoded, call);
+        return encoded;
+    }
+
     /** The call that submitted a logged command, or null. */
     public @Nullable SimCall callOf(Encoded logged) {
         return calls.get(KeyedCommand.commandOf(SourcedCommand.unwrap(logged)));

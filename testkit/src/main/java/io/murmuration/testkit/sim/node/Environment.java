@@ -169,6 +169,11 @@ public interface Environment {
         check.run();
     }
 
+    /** Whether a node stands in for a release below the feature floor, so that others may refuse it. */
+    default boolean meetsOlderPeers() {
+        return false;
+    }
+
     /** Whether a later release will replace the node's, so that its folds may throw. */
     default boolean isOutdated(SimNode node) {
         return false;

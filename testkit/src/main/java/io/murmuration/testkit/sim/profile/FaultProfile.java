@@ -193,6 +193,13 @@ public final class FaultProfile {
         }
     }
 
+    /** Chooses whether the run starts from the data of an older release. */
+    public void drawOlderRelease() {
+        if (steady == null) {
+            draw(Fault.OLDER_RELEASE, 0.4);
+        }
+    }
+
     /** Chooses whether an operator holds work. The models cannot follow that through a session that ends. */
     public void drawHolds() {
         if (steady == null && limits.machine().sessions().equals(Sessions.Bounds.DEFAULT)) {

@@ -1,6 +1,7 @@
 package io.murmuration.testkit.sim.random;
 
 import io.murmuration.core.apply.Machine;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.engine.SimEngine;
@@ -214,12 +215,22 @@ final class FaultInjector {
     private boolean mayLose(SimNode node) {
         for (RunningGroup group : simulation.groups()) {
             SimNode each = group.node(node.name());
-            if (each.lost() || !group.checker().founded() || !group.operators().survives(each)) {
+            if (each.lost()
+                    || !group.checker().founded()
+                    || awaitsHashes(group)
+                    || !group.operators().survives(each)) {
 
                 return false;
             }
         }
         return true;
+    }
+
+    /** Stored entities take no command until each member has shown its hash, or an operator has stepped in. */
+    private boolean awaitsHashes(RunningGroup group) {
+        return simulation.profile().has(Fault.OLDER_RELEASE)
+                && group.group().hasEntities()
+                && group.checker().featureLevel() < FeatureLevel.FLOOR;
     }
 
     private void damage(SimNode node, long down) {

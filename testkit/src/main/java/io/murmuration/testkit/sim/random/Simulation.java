@@ -2,17 +2,21 @@ package io.murmuration.testkit.sim.random;
 
 import io.murmuration.actor.LogMessage;
 import io.murmuration.testkit.sim.Fault;
+import io.murmuration.testkit.sim.Workload;
 import io.murmuration.testkit.sim.availability.Deployment;
 import io.murmuration.testkit.sim.availability.SteadyRun;
 import io.murmuration.testkit.sim.check.ManagedTally;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.engine.SimHolds;
 import io.murmuration.testkit.sim.feed.SimProjections;
+import io.murmuration.testkit.sim.model.OlderWorkload;
 import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.node.Trace;
+import io.murmuration.testkit.sim.older.OlderGroup;
+import io.murmuration.testkit.sim.older.OlderShape;
 import io.murmuration.testkit.sim.profile.FaultProfile;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import io.murmuration.testkit.sim.profile.SteadyLoad;
@@ -26,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class Simulation implements Deployment {
     /** The time allowed for each recovery step after the last fault, in election timeouts. */
     static final int RECOVERY = 20;
+
+    /** How often a member stays down after the older release has stopped. */
+    private static final double ABSENT_CHANCE = 0.3;
 
     private final SimEngine engine;
     private final @Nullable SteadyRun steady;
@@ -43,6 +50,10 @@ public final class Simulation implements Deployment {
     private final EffectReceivers receivers;
     private final SimProjections projections;
     private final SimHolds holds;
+
+    /** Null unless the run starts from the data of an older release. */
+    private final @Nullable OlderGroup older;
+
     private final ManagedTally tally = new ManagedTally();
 
     /** The leaders' requests to append ticks and completions, while they are held back. */
@@ -90,6 +101,24 @@ public final class Simulation implements Deployment {
         this.stalls = new StallInjector(this, leadership, engine.stalled(), engine.disks(), engine.random("stalls"));
         this.idlePeriods = new IdlePeriods(
                 this, injector, groupProfile, engine.random("group stops"), engine.random("idle periods"));
+        this.older = drawOlderGroup(application.workload());
+    }
+
+    private @Nullable OlderGroup drawOlderGroup(Workload workload) {
+        if (!(workload instanceof OlderWorkload source)
+                || several()
+                || group().initialMembers().size() < 3) {
+            return null;
+        }
+        profile.drawOlderRelease();
+        SimRandom random = engine.random("older release");
+        return profile.has(Fault.OLDER_RELEASE)
+                ? new OlderGroup(
+                        engine,
+                        groups.getFirst(),
+                        OlderShape.draw(source.lowestLevel(), random),
+                        number -> source.stored().next(random, number))
+                : null;
     }
 
     private void addGroups(SimGroup first, int callers, SimApplication application) {
@@ -108,11 +137,7 @@ public final class Simulation implements Deployment {
 
     /** Injects faults for the given time, then ends them and checks that every group recovers. */
     public void run(long nanos) {
-        SimRandom drifts = engine.random("starts");
-        for (SimNode node : nodes()) {
-            node.clock().drift(profile.driftPpm == 0 ? 0 : drifts.between(-profile.driftPpm, profile.driftPpm), 0);
-            startLater(node, drifts.around(profile.timeout));
-        }
+        startNodes();
         group().codec().weigh(profile.weight);
         if (profile.has(Fault.MUTABLE_STATE)) {
             group().codec().pauseForSnapshots();
@@ -141,6 +166,29 @@ public final class Simulation implements Deployment {
         }
         engine.runUntil(nanos);
         RecoveryChecker.demand(this);
+        if (older != null) {
+            older.requireApplied();
+        }
+    }
+
+    private void startNodes() {
+        SimNode absent = null;
+        if (older != null) {
+            groups.getFirst().clients().history().addAll(older.calls());
+            older.install();
+            SimRandom random = engine.random("older release");
+            absent = random.chance(ABSENT_CHANCE) ? random.pick(nodes()) : null;
+        }
+        SimRandom drifts = engine.random("starts");
+        for (SimNode node : nodes()) {
+            node.clock()
+                    .drift(
+                            profile.driftPpm == 0 ? 0 : drifts.between(-profile.driftPpm, profile.driftPpm),
+                            engine.now());
+            if (node != absent) {
+                startLater(node, drifts.around(profile.timeout));
+            }
+        }
     }
 
     /** Runs an operator incident on the recovered group, if this run has one. */

@@ -3,12 +3,15 @@ package io.murmuration.testkit.sim.scenario;
 import io.murmuration.AttemptLimit;
 import io.murmuration.Delivery;
 import io.murmuration.EffectHandler;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.request.SystemCommand.Kind;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.sim.Workload;
+import io.murmuration.testkit.sim.model.OlderWorkload;
 import io.murmuration.testkit.sim.model.OperatorCall;
 import io.murmuration.testkit.sim.model.Redeployment.Changing;
 import io.murmuration.testkit.sim.profile.SimRandom;
@@ -29,6 +32,7 @@ public final class Jobs {
     private static final int TIMER_KEYS = 6;
     private static final int EFFECT_KEYS = 12;
     private static final int THROWS_ONE_IN = 16;
+    private static final int STORED_EFFECTS_MAX = 8;
 
     /** The handler always fails for this key. */
     private static final String BROKEN = "broken";
@@ -233,8 +237,23 @@ public final class Jobs {
         };
     }
 
+    /** A machine whose folds throw needs dry runs, so it has no log of an older release. */
+    public Workload workload() {
+        return rejects
+                ? this::nextOfSeed
+                : new OlderWorkload(this::nextOfSeed, FeatureLevel.MANAGED_STATE, Jobs::stored);
+    }
+
+    private static Command<?> stored(RandomGenerator random, int number) {
+        Command<?> command = next(random, 0);
+        if (!(command instanceof Send)) {
+            return command;
+        }
+        return number < STORED_EFFECTS_MAX ? new Send("e" + number, 1) : Stir.ONCE;
+    }
+
     /** Like {@link #next(RandomGenerator, int)}, with an operator and changed types if this seed has them. */
-    public Command<?> nextOfSeed(RandomGenerator random, int caller) {
+    private Command<?> nextOfSeed(RandomGenerator random, int caller) {
         int kind = redeploys ? random.nextInt(20) : -1;
         if (kind == 0) {
             Kind what = INTERVENTIONS.get(random.nextInt(INTERVENTIONS.size()));

@@ -1,8 +1,10 @@
 package io.murmuration.testkit.sim.scenario;
 
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.sim.model.OlderWorkload;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -60,6 +62,10 @@ public final class Registers {
                             : Applied.rejected(state, "The value is " + value + ", not " + cas.expected() + ".");
                 })
                 .covering(Change.class);
+    }
+
+    public static OlderWorkload workload() {
+        return new OlderWorkload(Registers::next, FeatureLevel.BASE, Registers::next);
     }
 
     public static Change next(RandomGenerator random, int caller) {

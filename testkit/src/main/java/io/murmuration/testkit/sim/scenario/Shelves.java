@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.scenario;
 
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Answer;
 import io.murmuration.machine.Applied;
@@ -26,6 +27,7 @@ import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.sim.Workload;
+import io.murmuration.testkit.sim.model.OlderWorkload;
 import io.murmuration.testkit.sim.model.OperatorCall;
 import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.model.States;
@@ -349,6 +351,17 @@ public final class Shelves implements Workload {
                                 .map(Incarnations.Awaited::incarnation)
                                 .filter(List.of(Incarnations.ANY, Incarnations.DEFAULT)::contains)
                                 .count();
+    }
+
+    /** The workload of a single group. An older release could change its indices only with a machine version. */
+    public Workload workload() {
+        return sizes.isEmpty()
+                ? new OlderWorkload(this, FeatureLevel.CHECKED_REPLAY, (random, _) -> storedCommand(random))
+                : this;
+    }
+
+    private Command<?> storedCommand(RandomGenerator random) {
+        return new Store(key(random), List.of(key(random)), random.nextInt(-WEIGHT_MAX, WEIGHT_MAX + 2), 0);
     }
 
     @Override

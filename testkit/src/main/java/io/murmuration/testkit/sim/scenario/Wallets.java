@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.scenario;
 
 import io.murmuration.Delivery;
 import io.murmuration.core.apply.leader.SentCommands;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -15,6 +16,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.sim.Workload;
+import io.murmuration.testkit.sim.model.OlderWorkload;
 import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.model.SimCodec;
 import io.murmuration.testkit.sim.node.TableProfile;
@@ -43,6 +45,7 @@ public final class Wallets implements Workload {
     private static final List<String> TIMERS = List.of("close", "x/close");
     private static final int THROWS_ONE_IN = 16;
     private static final int HUGE_AMOUNT = 97;
+    private static final int STORED_EFFECTS_MAX = 3;
 
     private final boolean sharded;
     private final Alarms alarms;
@@ -213,6 +216,26 @@ public final class Wallets implements Workload {
     /** Gives a third of the commands an idempotency key. */
     public static @Nullable String key(RandomGenerator random, Command<?> command) {
         return random.nextInt(3) == 0 ? "k" + random.nextInt(1_000_000_000) : null;
+    }
+
+    /** The workload of a single group. */
+    public OlderWorkload workload() {
+        return new OlderWorkload(this, FeatureLevel.PENDING_WORK, this::stored);
+    }
+
+    private Command<?> stored(RandomGenerator random, int number) {
+        if (number < STORED_EFFECTS_MAX) {
+            return rejects
+                    ? new Notify(keys.getFirst(), keys.getFirst())
+                    : new Pay(wallet(random), wallet(random), random.nextInt(1, 100));
+        }
+        return random.nextInt(4) == 0
+                ? new CloseLater(
+                        wallet(random),
+                        random.nextBoolean() ? TIMERS.getFirst() : TIMERS.getLast(),
+                        random.nextInt(3_000),
+                        wallet(random))
+                : new Credit(wallet(random), random.nextInt(100));
     }
 
     @Override

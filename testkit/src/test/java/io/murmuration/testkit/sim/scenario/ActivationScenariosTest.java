@@ -9,6 +9,7 @@ import io.murmuration.actor.Wire;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.MachineRpc;
+import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -24,6 +25,9 @@ import io.murmuration.testkit.sim.node.Message;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.node.Trace;
+import io.murmuration.testkit.sim.older.OlderGroup;
+import io.murmuration.testkit.sim.older.OlderShape;
+import io.murmuration.testkit.sim.older.OlderShape.Ending;
 import io.murmuration.testkit.sim.profile.FaultProfile;
 import io.murmuration.testkit.sim.profile.NodeLimits;
 import java.time.Duration;
@@ -34,7 +38,10 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** A group of entities begins to log results, although its members have folded differently, lag or restart. */
+/**
+ * A group of entities that an older release has stored reaches the floor, although its members have folded differently,
+ * lag or restart.
+ */
 final class ActivationScenariosTest {
 
     private static final Duration T = Duration.ofMillis(500);
@@ -55,22 +62,40 @@ final class ActivationScenariosTest {
     }
 
     @Test
-    void membersThatDifferServeAtTheOldLevelUntilAReseed() {
-        group.deployed.put(n3, DOUBLE);
-        group.startAndUpgrade();
-        group.deployed.clear();
-        n3.host().crash(0);
-        group.leader();
-        n3.host().start();
-        group.pass(120);
+    void membersThatDifferTakeNoCommandUntilAReseed() {
+        startWithOtherEntitiesOnN3();
 
-        group.ask(new Add(1));
-        assertThat(group.problem()).contains("the state of n3 differs");
+        assertThat(group.ask(new Add(1)).status).isEqualTo(SimCall.Status.FAILED);
         assertThat(group.nodes()).noneMatch(ActivationScenariosTest::isActivated);
 
         n3.post(ActorKind.CALLER, ActorKind.GATEWAY, new GatewayMessage.Reseed());
         group.awaitActivation();
-        assertSums(6);
+        assertThat(group.ask(new Add(1)).status).isEqualTo(SimCall.Status.OK);
+        assertSums(group.storedSum() + 1);
+    }
+
+    @Test
+    void removingTheMemberThatDiffersLetsTheOthersServe() {
+        startWithOtherEntitiesOnN3();
+
+        SimNode leader = group.leader();
+        group.submit(
+                leader, group.calls.order(leader, new AdminRequest.RemoveMembers(List.of("n3")), 10 * T.toNanos()));
+
+        assertThat(group.ask(new Add(1)).status).isEqualTo(SimCall.Status.OK);
+        assertThat(sumOf(group.leader())).isEqualTo(new Sum(group.storedSum() + 1));
+    }
+
+    private void startWithOtherEntitiesOnN3() {
+        group.deployed.put(n3, DOUBLE);
+        group.store();
+        group.deployed.clear();
+        group.node("n1").host().start();
+        group.node("n2").host().start();
+        group.leader();
+        n3.host().start();
+        group.pass(120);
+        assertThat(group.problem()).contains("the state of n3 differs");
     }
 
     @Test
@@ -97,43 +122,49 @@ final class ActivationScenariosTest {
     }
 
     private void lagAcrossTheActivation(boolean crashesBeforeTheSnapshot) {
-        group.losesConfirmations = true;
-        group.startAndUpgrade();
-        SimNode leader = group.leader();
-        SimNode lagging = leader.equals(n3) ? group.node("n1") : n3;
-        group.await(20, () -> group.compared);
-        group.losesEntriesTo = lagging;
-        group.ask(new Add(10));
+        group.store();
+        SimNode lagging = n3;
         group.losesSnapshots = crashesBeforeTheSnapshot;
-        group.losesConfirmations = false;
+        group.node("n1").host().start();
+        group.node("n2").host().start();
+        SimNode leader = group.leader();
+        // It shows its hash, and misses the activation that follows.
+        group.lagsAfterAComparison = lagging;
+        lagging.host().start();
         group.await(20, () -> isActivated(leader));
+        assertThat(isActivated(lagging)).isFalse();
         lagging.host().crash(0);
         group.pass(2);
         group.losesSnapshots = false;
         group.restart(group.nodes().stream().filter(SimNode::up).toList());
         group.pass(3);
 
-        group.losesEntriesTo = null;
-        group.deployed.put(lagging, DOUBLE);
+        assertThat(group.leader().log().base().index())
+                .as("The folded entries are dropped")
+                .isGreaterThan(lagging.disk().journal().last().index());
+
+        group.lagsAfterAComparison = null;
+
         lagging.host().start();
         group.awaitActivation();
-        assertSums(15);
+        assertSums(group.storedSum());
 
         group.nodes().forEach(node -> group.deployed.put(node, DOUBLE));
         group.restart(group.nodes());
-        assertSums(15);
+        assertSums(group.storedSum());
     }
 
     private void assertSums(int expected) {
         group.pass(3);
-        assertThat(group.nodes())
-                .allSatisfy(node -> assertThat(
-                                ((Entities<?>) node.state()).find("sum").orElseThrow())
-                        .isEqualTo(new Sum(expected)));
+        assertThat(group.nodes()).map(ActivationScenariosTest::sumOf).containsOnly(new Sum(expected));
+    }
+
+    private static Sum sumOf(SimNode node) {
+        return (Sum) ((Entities<?>) node.state()).find("sum").orElseThrow();
     }
 
     private static boolean isActivated(SimNode node) {
-        return node.machine() != null && node.machine().members().featureLevel() == FeatureLevel.LOGGED_RESULTS;
+        return node.machine() != null && node.machine().members().featureLevel() == FeatureLevel.FLOOR;
     }
 
     /** Three members that keep their whole log. Only Raft's rules are checked, because they fold differently. */
@@ -141,17 +172,14 @@ final class ActivationScenariosTest {
 
         final Map<SimNode, StateMachine<?>> deployed = new HashMap<>();
         SimNode losesHashesOf;
-        SimNode losesEntriesTo;
-        /** Concerns only those after a comparison. */
-        boolean losesConfirmations;
-
+        SimNode lagsAfterAComparison;
         boolean losesSnapshots;
         boolean compared;
 
         private final ScenarioCalls calls = new ScenarioCalls();
         private final RaftChecker checker = new RaftChecker(group(), QuiescenceChecker.undisturbed(3)) {};
         private final TableProfile tables = new TableProfile(SINGLE.initial(), 1, false);
-        private int level = FeatureLevel.CHECKED_REPLAY;
+        private OlderGroup older;
 
         Group() {
             super(
@@ -171,16 +199,20 @@ final class ActivationScenariosTest {
             });
         }
 
-        /** Adds 5 at the old level, takes a snapshot, and restarts the members with the new one allowed. */
+        /** Each member has folded a part of the log into a snapshot, with the release that is deployed there. */
+        void store() {
+            var shape = new OlderShape(FeatureLevel.CHECKED_REPLAY, Ending.COMMAND, Ending.COMMAND, true, 3);
+            older = new OlderGroup(engine, this, shape, _ -> new Add(1));
+            older.install();
+        }
+
         void startAndUpgrade() {
+            store();
             nodes().forEach(node -> node.host().start());
-            pass(3);
-            ask(new Add(5));
-            pass(1);
-            nodes().forEach(node -> node.post(ActorKind.GROUP, ActorKind.MACHINE, new SnapshotsMessage.TakeNow()));
-            pass(1);
-            level = FeatureLevel.LOGGED_RESULTS;
-            restart(nodes());
+        }
+
+        int storedSum() {
+            return older.committedCommands();
         }
 
         void restart(List<SimNode> targets) {
@@ -198,12 +230,15 @@ final class ActivationScenariosTest {
             return leader.log().view(leader.nanos()).leading().unverified();
         }
 
-        void ask(Command<?> command) {
+        SimCall ask(Command<?> command) {
             SimNode node = leader();
-            SimCall call = calls.next(node, command, false, 10 * T.toNanos());
+            return submit(node, calls.next(node, command, false, 10 * T.toNanos()));
+        }
+
+        SimCall submit(SimNode node, SimCall call) {
             node.post(ActorKind.CALLER, ActorKind.GATEWAY, new Message.Asked(call, node.nanos()));
             await(20, () -> call.status != SimCall.Status.OPEN);
-            assertThat(call.failure).isNull();
+            return call;
         }
 
         void awaitActivation() {
@@ -223,9 +258,9 @@ final class ActivationScenariosTest {
 
         @Override
         public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
-            boolean lost = (message.body() instanceof LogRpc.LevelConfirmed && losesConfirmations && compared)
-                    || (message.body() instanceof LogRpc.AppendEntries
-                            && node(other).equals(losesEntriesTo));
+            boolean lost = message.body() instanceof LogRpc.AppendEntries
+                    && compared
+                    && node(other).equals(lagsAfterAComparison);
             if (!lost) {
                 super.transmit(node, from, other, to, message);
             }
@@ -233,7 +268,8 @@ final class ActivationScenariosTest {
 
         @Override
         public void post(SimNode node, ActorKind from, ActorKind to, Object message) {
-            compared |= message instanceof LogMessage.Compared;
+            compared |= message instanceof LogMessage.Compared ended
+                    && ended.result().hashes().size() == 3;
             boolean lost = (message instanceof SnapshotsMessage.Take && losesSnapshots)
                     || (message instanceof Wire wire
                             && wire.body() instanceof MachineRpc.HashWanted
@@ -264,11 +300,6 @@ final class ActivationScenariosTest {
             NodeLimits wide = NodeLimits.WIDE;
             return new NodeLimits(
                     wide.gatewayBytesMax(), wide.logBytesMax(), 1 << 20, wide.chunkBytes(), wide.machine());
-        }
-
-        @Override
-        public int featureLevel(SimNode node) {
-            return level;
         }
 
         @Override
