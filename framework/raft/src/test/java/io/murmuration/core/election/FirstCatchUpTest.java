@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests when a follower tells its leader that it is catching up. Ten entries are committed in each T. */
 final class FirstCatchUpTest {
-    private static final Members THREE = Rig.THREE.withFeatureLevel(FeatureLevel.BOUNDED_REPLIES);
+    private static final Members THREE = Rig.THREE.withFeatureLevel(FeatureLevel.FLOOR);
 
     private Rig rig = following(THREE);
     private long commit = 100;
@@ -45,13 +45,6 @@ final class FirstCatchUpTest {
     void aStalledFollowerIsNotCatchingUp() {
         assertThat(announcedAfter(StallDetector.STALL_TIMEOUTS + 2, commit -> 1))
                 .isZero();
-    }
-
-    @Test
-    void earlierReleasesAreNotTold() {
-        rig = following(THREE.withFeatureLevel(FeatureLevel.BOUNDED_REPLIES - 1));
-
-        assertThat(announcedAfter(3, commit -> commit - 50)).isZero();
     }
 
     private static Rig following(Members members) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests what makes a node unfit to lead, and how each kind of transfer treats such a node. */
 final class FitToLeadTest {
-    private static final Members THREE = Rig.THREE.withFeatureLevel(FeatureLevel.BOUNDED_REPLIES);
+    private static final Members THREE = Rig.THREE.withFeatureLevel(FeatureLevel.FLOOR);
     private static final EntryId END = new EntryId(9, 1);
     private static final Says N2_UNFIT = new Says(N2, END, 9, true, HeartbeatReply.UNFIT);
     private static final Says N3_UNFIT = new Says(N3, END, 9, true, HeartbeatReply.UNFIT);
@@ -224,15 +224,9 @@ final class FitToLeadTest {
     }
 
     @Test
-    void aLeaderAnnouncesItsSlownessOnlyFromLevelEight() {
+    void aLeaderAnnouncesItsSlowness() {
         slowFolds(3, N3_UNFIT);
         assertThat(announcedSlowness()).containsOnly(Slowness.NONE, Slowness.SLOW_FOLDS);
-
-        leader.members = Rig.THREE;
-        leader.election.membersChanged(Rig.THREE, true, leader.now);
-        beats.all.clear();
-        slowFolds(3, N3_UNFIT);
-        assertThat(announcedSlowness()).containsOnly(Slowness.NONE);
     }
 
     @Test
@@ -310,14 +304,6 @@ final class FitToLeadTest {
 
         leader.election.handOver(1, new HandOverStep.Yielding(List.of(N2)), leader.now);
         assertThat(logStaysFull(N2_UNFIT, behind)).isEmpty();
-    }
-
-    @Test
-    void aLeaderWhoseLogStaysFullGivesWayBelowLevelEight() {
-        leader.members = Rig.THREE;
-        leader.election.membersChanged(Rig.THREE, true, leader.now);
-
-        assertThat(logStaysFull(N3_FIT)).containsExactly(N3);
     }
 
     @Test

@@ -18,7 +18,6 @@ import io.murmuration.core.model.ElectionRpc.PreVoteReply;
 import io.murmuration.core.model.ElectionRpc.RequestVote;
 import io.murmuration.core.model.ElectionRpc.VoteReply;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import java.time.Duration;
@@ -71,14 +70,13 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void theGroupsNameRotatesTheOrderOnceNoEarlierReleaseCanVote() {
-        Rig mixed = Rig.following(SECOND.withFeatureLevel(FeatureLevel.BOUNDED_REPLIES - 1), 3, END);
-        Rig upgraded = Rig.following(SECOND.withFeatureLevel(FeatureLevel.BOUNDED_REPLIES), 3, END);
-        mixed.election.orderSuccessorsBy("1");
-        upgraded.election.orderSuccessorsBy("1");
+    void theGroupsNameRotatesTheOrder() {
+        Rig byName = Rig.following(SECOND, 3, END);
+        Rig rotated = Rig.following(SECOND, 3, END);
+        rotated.election.orderSuccessorsBy("1");
 
-        assertThat(gone(mixed, "n2")).isEmpty();
-        assertThat(said(gone(upgraded, "n2"))).contains(new PreVote(4, END));
+        assertThat(gone(byName, "n2")).isEmpty();
+        assertThat(said(gone(rotated, "n2"))).contains(new PreVote(4, END));
     }
 
     @Test

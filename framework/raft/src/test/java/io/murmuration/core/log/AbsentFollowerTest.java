@@ -2,7 +2,6 @@ package io.murmuration.core.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +12,7 @@ final class AbsentFollowerTest {
     private static final long HEAP = JournaledLog.HEAP_BYTES;
     private static final long LARGE = 1L << 30;
 
-    private JournaledLog rig = new JournaledLog(FeatureLevel.CHECKED_REPLAY, LARGE);
+    private JournaledLog rig = new JournaledLog(LARGE);
 
     /** Writes about so many times the heap. The routine tail is two of those. */
     private void write(int heaps, long snapshotBytes) {
@@ -45,7 +44,7 @@ final class AbsentFollowerTest {
 
     @Test
     void theConfiguredTailAppliesOnlyOnceItHasStoppedAdvancing() {
-        rig = new JournaledLog(FeatureLevel.CHECKED_REPLAY, 1);
+        rig = new JournaledLog(1);
         rig.write(1, 1_000);
         long match = acknowledgeAll();
 

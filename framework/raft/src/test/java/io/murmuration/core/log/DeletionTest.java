@@ -5,14 +5,11 @@ import static io.murmuration.core.log.Logs.id;
 import static io.murmuration.core.log.Logs.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.admin.AdminRequest;
-import io.murmuration.core.model.admin.AdminResponse;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -53,15 +50,5 @@ class DeletionTest {
 
         assertThat(log.members().deletedAt(3)).isEmpty();
         assertThat(log.members().deletedAt(4)).containsExactly(new Effect.Deleted(4));
-    }
-
-    @Test
-    void isDeclinedBeforeTheActivation() {
-        ReplicatedLog log = Logs.leader(1, List.of(), new ArrayList<>());
-
-        ClientRpc answer = Logs.answers(Logs.ordered(log, 1, new AdminRequest.DeleteGroup(), AT))
-                .get(0);
-
-        assertThat(((ClientRpc.ControlReply) answer).response()).isInstanceOf(AdminResponse.Declined.class);
     }
 }

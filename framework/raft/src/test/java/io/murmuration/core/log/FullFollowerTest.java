@@ -1,16 +1,18 @@
 package io.murmuration.core.log;
 
-import static io.murmuration.core.log.Logs.members;
 import static io.murmuration.core.log.Logs.peer;
+import static io.murmuration.core.log.Logs.working;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Lineage;
 import io.murmuration.core.model.LogOutline;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.ReplicaMetadata;
 import io.murmuration.core.model.flow.LinkWindow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,14 +31,16 @@ final class FullFollowerTest {
         return entries;
     }
 
-    private static ReplicatedLog log(String self, long logBytesMax, List<Entry> entries) {
+    private static ReplicatedLog log(String self, long logBytesMax, List<Entry> entries, long commit) {
         Recovered read = new Recovered(
                 peer(self).incarnation(),
                 Logs.GATEWAY_ID,
                 new Ballot(1, null),
                 EntryId.NONE,
-                members("a", "b", "l"),
-                entries);
+                working("a", "b", "l"),
+                working("a", "b", "l"),
+                entries,
+                new ReplicaMetadata(commit, Lineage.EMPTY, null, null, null));
         ReplicatedLog log = new ReplicatedLog(peer(self), new LogSettings(Logs.T, logBytesMax, 1 << 20), read);
         log.machineReady(0);
         return log;
@@ -45,14 +49,16 @@ final class FullFollowerTest {
     @Test
     void aFollowerWhoseMachineLagsTakesNoMoreThanItsShareOfAFullNode() {
         List<Entry> entries = many(2_001);
-        ReplicatedLog follower = log("a", 64 << 20, entries.subList(0, 1_999));
+        ReplicatedLog follower = log("a", 64 << 20, entries.subList(0, 1_999), 0);
         follower.fence(2, 1, 0);
         follower.share(1 << 20, true, 0);
         EntryId last = follower.last();
+        long nonce = Logs.introduce(follower, 2);
 
         // Nothing is committed, and only further entries can change that.
-        follower.receive(peer("l"), new LogRpc.AppendEntries(2, 1, last, entries.subList(1_999, 2_000), 2_000), 0);
-        LogRpc next = new LogRpc.AppendEntries(2, 2, follower.last(), entries.subList(2_000, 2_001), 2_000);
+        follower.receive(
+                peer("l"), new LogRpc.AppendEntries(2, 1, last, entries.subList(1_999, 2_000), 2_000, nonce), 0);
+        LogRpc next = new LogRpc.AppendEntries(2, 2, follower.last(), entries.subList(2_000, 2_001), 2_000, nonce);
         follower.written(1, 0);
         follower.receive(peer("l"), next, 0);
         assertThat(follower.last().index()).isEqualTo(2_000);
@@ -70,8 +76,8 @@ final class FullFollowerTest {
 
     @Test
     void aFollowerWithoutRoomIsNotSentTheSameAgainAndAgain() {
-        ReplicatedLog leader = log("l", 64 << 20, many(2_000));
-        ReplicatedLog full = log("a", 50 * BYTES, many(100)); // twice the bound is reached; its fold hangs
+        ReplicatedLog leader = log("l", 64 << 20, many(2_000), 0);
+        ReplicatedLog full = log("a", 50 * BYTES, many(100), 1); // twice the bound is reached; its fold hangs
         leader.fence(2, 1, 0);
         full.fence(2, 1, 0);
 

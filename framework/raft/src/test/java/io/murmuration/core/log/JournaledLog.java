@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 /** The log of node l on a journal in memory. Writes and folds end at once, reads only on request. */
 final class JournaledLog {
@@ -35,18 +36,18 @@ final class JournaledLog {
     private long commands;
 
     /** Leads term 1. Follower b acknowledges all that is written, and a is silent. */
-    JournaledLog(int featureLevel) {
-        this(featureLevel, 0);
+    JournaledLog() {
+        this(0);
     }
 
-    JournaledLog(int featureLevel, long tailBytes) {
-        this(featureLevel, tailBytes, Logs.members("a", "b", "l"), List.of("b"));
+    JournaledLog(long tailBytes) {
+        this(tailBytes, Logs.working("a", "b", "l"), List.of("b"));
     }
 
-    JournaledLog(int featureLevel, long tailBytes, Members members, List<String> acknowledging) {
+    JournaledLog(long tailBytes, Members members, List<String> acknowledging) {
         this.tailBytes = tailBytes;
         this.acknowledging = acknowledging;
-        records.add(new StoreRecord.Founded(Logs.GATEWAY_ID, members.withFeatureLevel(featureLevel)));
+        records.add(new StoreRecord.Founded(Logs.GATEWAY_ID, members));
         records.add(new StoreRecord.BallotCast(new Ballot(1, null)));
         log = recovered();
         perform(log.machineReady(0));
@@ -67,6 +68,11 @@ final class JournaledLog {
 
     private ReplicatedLog recovered() {
         return new ReplicatedLog(Logs.peer("l"), new LogSettings(Logs.T, HEAP_BYTES, tailBytes), replay());
+    }
+
+    /** Replaces stored records, as if an older release had written them. */
+    void rewrite(UnaryOperator<StoreRecord> older) {
+        records.replaceAll(older);
     }
 
     void restart() {

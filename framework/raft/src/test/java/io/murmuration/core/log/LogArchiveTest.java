@@ -3,7 +3,6 @@ package io.murmuration.core.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.StoreRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,15 +17,11 @@ class LogArchiveTest {
     private static final long INTERVAL = 1_000_000_000;
     private static final long GRACE = ArchivePins.GRACE_NANOS + 2 * INTERVAL;
 
-    private JournaledLog rig;
-    private long start;
+    private final JournaledLog rig;
+    private final long start;
 
     LogArchiveTest() {
-        begin(FeatureLevel.BOUNDED_REPLIES);
-    }
-
-    private void begin(int level) {
-        rig = new JournaledLog(level);
+        rig = new JournaledLog();
         rig.write(1, BYTES);
         rig.log.holdEntities(false);
         start = rig.log.commit();
@@ -210,15 +205,15 @@ class LogArchiveTest {
     }
 
     @Test
-    void belowLevel8TheStoredPinNamesNoArchiverAndLastsForItsLease() {
-        begin(FeatureLevel.LOGGED_RESULTS);
-        long snapshot = restartWithTwoArchivers();
+    void aStoredPinThatNamesNoArchiverLastsForItsLease() {
+        pin(start);
+        rig.write(10, BYTES);
+        rig.rewrite(record -> record instanceof StoreRecord.PinNoted ? new StoreRecord.PinNoted(start, GRACE) : record);
+        restart();
+        long snapshot = rig.snapshot(1);
         rig.log.holdEntities(false);
         pin(Long.MAX_VALUE);
         assertThat(base()).isEqualTo(start);
-        assertThat(Logs.one(rig.log.pinForArchive("third", start, 2 * INTERVAL, rig.now), Effect.Write.class)
-                        .record())
-                .isEqualTo(new StoreRecord.PinNoted(start, GRACE + 2 * INTERVAL));
 
         pass(ArchivePins.LEASE_NANOS);
         assertThat(base()).isEqualTo(snapshot);

@@ -30,7 +30,7 @@ final class LogCatchUpTest {
 
     private final class Pair {
         final ReplicatedLog leader;
-        final ReplicatedLog follower = Logs.closed("a", Logs.members("a", "b", "l"), List.of());
+        final ReplicatedLog follower = Logs.closed("a", Logs.working("a", "b", "l"), List.of());
         final List<Entry> entries;
         boolean down;
         long proposed;
@@ -40,7 +40,7 @@ final class LogCatchUpTest {
             entries = LongStream.rangeClosed(1, count)
                     .mapToObj(index -> new Entry(Logs.id(index, 1), 0, new Payload.Proposed(2, index, 1, command)))
                     .toList();
-            leader = Logs.closed("l", Logs.members("a", "b", "l"), entries);
+            leader = Logs.closed("l", Logs.working("a", "b", "l"), entries);
             leader.shareLinks(windows);
             leader.fence(2, 1, link.now);
             follower.fence(2, 1, link.now);
@@ -67,10 +67,10 @@ final class LogCatchUpTest {
                         2, append.sequence(), append.verified().index());
                 link.after(0, () -> fromLeader(leader.receive(peer("b"), reply, link.now)));
             }
-            for (AppendEntries append : Logs.sent(effects, "a", AppendEntries.class)) {
+            for (LogRpc message : Logs.sent(effects, "a", LogRpc.class)) {
                 link.send(
-                        Entry.size(append.entries()),
-                        () -> fromFollower(down ? List.of() : follower.receive(peer("l"), append, link.now)));
+                        message instanceof AppendEntries append ? Entry.size(append.entries()) : 0,
+                        () -> fromFollower(down ? List.of() : follower.receive(peer("l"), message, link.now)));
             }
         }
 

@@ -3,9 +3,9 @@ package io.murmuration.core.log;
 import static io.murmuration.core.log.ChangeRig.L;
 import static io.murmuration.core.log.ChangeRig.left;
 import static io.murmuration.core.log.Logs.all;
-import static io.murmuration.core.log.Logs.members;
 import static io.murmuration.core.log.Logs.peer;
 import static io.murmuration.core.log.Logs.propose;
+import static io.murmuration.core.log.Logs.working;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.Entry;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** How the leader l changes the members (§6, thesis 4). */
 class LogChangeTest {
-    private static final Members THREE = members("a", "b", "l");
+    private static final Members THREE = working("a", "b", "l");
     private static final Effect.HandOver HANDS_OVER = new Effect.HandOver(5, new HandOverStep.Wanted(List.of()));
     private static final AddMembers ADD_C = new AddMembers(List.of("c"));
 
@@ -63,8 +63,8 @@ class LogChangeTest {
         assertThat(first).isInstanceOf(InProgress.class);
         assertThat(all(rig.effects, Effect.Identify.class)).containsExactly(new Effect.Identify("c"));
         assertThat(learning).isEqualTo(with(THREE, List.of(), "c"));
-        assertThat(joint).isEqualTo(with(members("a", "b", "c", "l"), THREE.voters()));
-        assertThat(last).isEqualTo(members("a", "b", "c", "l"));
+        assertThat(joint).isEqualTo(with(working("a", "b", "c", "l"), THREE.voters()));
+        assertThat(last).isEqualTo(working("a", "b", "c", "l"));
         assertThat(settledEarly).isFalse();
         assertThat(rig.responses()).endsWith(new Completed(last));
         assertThat(rig.log.members().change()).isNull();
@@ -72,7 +72,7 @@ class LogChangeTest {
 
     @Test
     void growsFromOneToTwoToThreeAndBackToOne() {
-        ChangeRig rig = ChangeRig.leading(members("l"));
+        ChangeRig rig = ChangeRig.leading(working("l"));
 
         rig.orders(new AddMembers(List.of("a")));
         rig.met(peer("a"));
@@ -91,22 +91,22 @@ class LogChangeTest {
             rig.acks("a", "b");
         }
 
-        assertThat(two).isEqualTo(members("a", "l"));
+        assertThat(two).isEqualTo(working("a", "l"));
         assertThat(three).isEqualTo(THREE);
-        assertThat(rig.inForce()).isEqualTo(members("l"));
-        assertThat(rig.responses().get(rig.responses().size() - 1)).isEqualTo(new Completed(members("l")));
+        assertThat(rig.inForce()).isEqualTo(working("l"));
+        assertThat(rig.responses().get(rig.responses().size() - 1)).isEqualTo(new Completed(working("l")));
     }
 
     @Test
     void replacesAllVotersOnlyWhenANewOneHasAppliedTheLog() {
-        ChangeRig rig = ChangeRig.leading(members("l"));
+        ChangeRig rig = ChangeRig.leading(working("l"));
         rig.orders(new SetMembers(List.of("a")));
         rig.met(peer("a"));
         rig.log.handOver(5, new HandOverStep.Replaying(List.of(peer("a"))), 0);
 
         rig.acks("a");
         rig.acks("a");
-        assertThat(rig.inForce()).isEqualTo(with(members("l"), List.of(), "a"));
+        assertThat(rig.inForce()).isEqualTo(with(working("l"), List.of(), "a"));
 
         rig.log.handOver(5, new HandOverStep.Replaying(List.of()), 0);
         assertThat(rig.inForce().voters()).containsExactly(peer("a"));
@@ -146,7 +146,7 @@ class LogChangeTest {
 
     @Test
     void declinesToRemoveTheLastVoter() {
-        ChangeRig rig = ChangeRig.leading(members("l"));
+        ChangeRig rig = ChangeRig.leading(working("l"));
 
         AdminResponse response = rig.orders(new RemoveMembers(List.of("l")));
 
@@ -205,7 +205,7 @@ class LogChangeTest {
 
         AdminResponse repeated = rig.repeats(100, new RemoveMembers(List.of("x")));
 
-        assertThat(now).isEqualTo(members("a", "b", "l", "x"));
+        assertThat(now).isEqualTo(working("a", "b", "l", "x"));
         assertThat(repeated).isEqualTo(new Completed(THREE));
         assertThat(rig.inForce()).isEqualTo(now);
     }
@@ -310,7 +310,7 @@ class LogChangeTest {
                 .isInstanceOfSatisfying(
                         Declined.class,
                         declined -> assertThat(declined.why()).endsWith("has not completed. Retry when it has."));
-        assertThat(rig.responses()).endsWith(new Completed(members("a", "b", "c", "l")));
+        assertThat(rig.responses()).endsWith(new Completed(working("a", "b", "c", "l")));
     }
 
     @Test
@@ -424,7 +424,7 @@ class LogChangeTest {
 
     @Test
     void aLearnerNeverCounts() {
-        ChangeRig rig = ChangeRig.leading(members("a", "l"));
+        ChangeRig rig = ChangeRig.leading(working("a", "l"));
         rig.orders(ADD_C);
         rig.met(peer("c"));
         long learners = rig.log.last().index();
@@ -461,14 +461,14 @@ class LogChangeTest {
         assertThat(joint.joint()).isTrue();
         assertThat(byTheNew).isLessThan(index);
         assertThat(byBoth).isEqualTo(index);
-        assertThat(last).isEqualTo(members("c", "d", "l"));
+        assertThat(last).isEqualTo(working("c", "d", "l"));
         assertThat(byTheOld).isEqualTo(index);
         assertThat(rig.log.commit()).isEqualTo(index + 1);
     }
 
     @Test
     void newLeaderCompletesAJointConfigurationOnceItsNoOpIsCommitted() {
-        Members joint = with(members("a", "l", "z"), THREE.voters());
+        Members joint = with(working("a", "l", "z"), THREE.voters());
         ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, left(joint));
 
         List<Members> before = rig.history();
@@ -479,7 +479,7 @@ class LogChangeTest {
 
         assertThat(before).containsExactly(joint);
         assertThat(meanwhile).isInstanceOf(InProgress.class);
-        assertThat(after).isEqualTo(members("a", "l", "z"));
+        assertThat(after).isEqualTo(working("a", "l", "z"));
         assertThat(later)
                 .isInstanceOfSatisfying(
                         InProgress.class,
@@ -489,7 +489,7 @@ class LogChangeTest {
     /** The bug of 2015 again: even with the joint configuration committed, a leader must first commit its own no-op. */
     @Test
     void newLeaderWaitsForItsNoOpEvenIfTheJointConfigurationIsCommitted() {
-        Members joint = with(members("a", "l", "z"), THREE.voters());
+        Members joint = with(working("a", "l", "z"), THREE.voters());
         ReplicatedLog log = Logs.closed("l", THREE, List.of());
         log.fence(4, 1, 0);
         log.receive(peer("a"), Logs.append(4, 1, EntryId.NONE, left(joint), 1), 0);
@@ -503,7 +503,7 @@ class LogChangeTest {
         assertThat(log.members().inForce()).isEqualTo(joint);
         log.receive(peer("b"), new Matched(5, 1, 2), Logs.T.toNanos());
         log.receive(peer("z"), new Matched(5, 1, 2), Logs.T.toNanos());
-        assertThat(log.members().inForce()).isEqualTo(members("a", "l", "z"));
+        assertThat(log.members().inForce()).isEqualTo(working("a", "l", "z"));
     }
 
     @Test
@@ -605,11 +605,11 @@ class LogChangeTest {
         rig.effects.clear();
         rig.acks("b");
 
-        assertThat(last).isEqualTo(members("a", "b"));
+        assertThat(last).isEqualTo(working("a", "b"));
         assertThat(byHalf).isEqualTo(index - 1);
         assertThat(early).isEmpty();
         assertThat(rig.log.commit()).isEqualTo(index);
-        assertThat(rig.responses()).endsWith(new Completed(members("a", "b")));
+        assertThat(rig.responses()).endsWith(new Completed(working("a", "b")));
         assertThat(all(rig.effects, Effect.HandOver.class)).containsExactly(HANDS_OVER);
         assertThat(all(rig.effects, Effect.SteppedDown.class)).isEmpty();
         assertThat(Logs.sent(rig.effects, "a", AppendEntries.class))
@@ -625,7 +625,7 @@ class LogChangeTest {
 
     @Test
     void newLeaderOutsideTheConfigurationCommitsItAndTransfersLeadership() {
-        ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, left(members("c", "d", "e")));
+        ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, left(working("c", "d", "e")));
 
         rig.acks("c");
         List<Effect.HandOver> early = all(rig.effects, Effect.HandOver.class);
@@ -655,7 +655,7 @@ class LogChangeTest {
         rig.effects.clear();
         rig.passes(Logs.T.multipliedBy(5), () -> rig.acks("a"));
 
-        assertThat(last).isEqualTo(members("a", "l"));
+        assertThat(last).isEqualTo(working("a", "l"));
         assertThat(byTheRemoved).isLessThan(index);
         assertThat(told).isTrue();
         assertThat(rig.spokenTo()).containsExactly("a");
@@ -664,13 +664,13 @@ class LogChangeTest {
     /** A restart loses the commit index, and the configuration at the base may not include the removed node. */
     @Test
     void newLeaderReplicatesToTheLastRemovedNodeEvenIfItWasNoInitialMember() {
-        Members joint = new Members(members("a", "l").voters(), THREE.voters(), List.of());
+        Members joint = new Members(working("a", "l").voters(), THREE.voters(), List.of());
         List<Entry> changes = new ArrayList<>();
-        for (Members next : List.of(THREE, joint, members("a", "l"))) {
+        for (Members next : List.of(THREE, joint, working("a", "l"))) {
             changes.add(new Entry(Logs.id(changes.size() + 1, 4), 0, new MembersSet(next)));
         }
 
-        ChangeRig rig = ChangeRig.fresh(Logs.settings(), members("a", "l"), changes);
+        ChangeRig rig = ChangeRig.fresh(Logs.settings(), working("a", "l"), changes);
 
         assertThat(rig.spokenTo()).containsExactly("a", "b");
     }

@@ -42,7 +42,7 @@ public final class LogGroup {
     public long now;
 
     public LogGroup(String... names) {
-        members = Logs.members(names);
+        members = Logs.working(names);
         for (String name : names) {
             nodes.put(name, new Node(Logs.peer(name)));
         }

@@ -97,7 +97,7 @@ class LogLeaderTest {
 
     @Test
     void aLoneVoterCommitsByItself() {
-        ReplicatedLog log = Logs.closed("l", Logs.members("l"), List.of());
+        ReplicatedLog log = Logs.closed("l", Logs.working("l"), List.of());
         log.fence(1, 1, 0);
         log.lead(1, START);
 
@@ -110,8 +110,8 @@ class LogLeaderTest {
     @Test
     void jointMembersNeedBothMajorities() {
         Members joint = new Members(
-                Logs.members("a", "b", "l").voters(),
-                Logs.members("c", "d", "l").voters(),
+                Logs.working("a", "b", "l").voters(),
+                Logs.working("c", "d", "l").voters(),
                 List.of(peer("z")));
         ReplicatedLog log = Logs.closed("l", joint, List.of());
         log.fence(3, 1, 0);
@@ -253,7 +253,7 @@ class LogLeaderTest {
         ReplicatedLog log = new ReplicatedLog(
                 peer("l"),
                 tight,
-                new Recovered(null, null, Ballot.NONE, EntryId.NONE, Logs.members("a", "b", "l"), List.of()));
+                new Recovered(null, null, Ballot.NONE, EntryId.NONE, Logs.working("a", "b", "l"), List.of()));
         log.fence(1, 1, 0);
         log.lead(1, START);
 
@@ -279,7 +279,7 @@ class LogLeaderTest {
         ReplicatedLog log = new ReplicatedLog(
                 peer("l"),
                 small,
-                new Recovered(null, null, Ballot.NONE, EntryId.NONE, Logs.members("a", "b", "l"), List.of()));
+                new Recovered(null, null, Ballot.NONE, EntryId.NONE, Logs.working("a", "b", "l"), List.of()));
         log.fence(1, 1, 0);
         log.lead(1, START);
         ClientRpc.Proposal known = propose(1, 10, 2).proposals().get(0);
@@ -305,7 +305,7 @@ class LogLeaderTest {
                         Logs.GATEWAY_ID,
                         Ballot.NONE,
                         EntryId.NONE,
-                        Logs.members("a", "b", "l"),
+                        Logs.working("a", "b", "l"),
                         List.of()));
         log.machineReady(0);
         log.fence(3, 1, 0);

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.LogRpc;
-import io.murmuration.core.model.SnapshotRpc;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -20,7 +18,7 @@ class LogReadBackTest {
     private static final int BYTES = 1_000;
     private static final long LARGE = 1L << 30;
 
-    private final JournaledLog rig = new JournaledLog(FeatureLevel.CHECKED_REPLAY);
+    private final JournaledLog rig = new JournaledLog();
 
     /** Follower a begins to pull a snapshot, whose index this returns. */
     private long pull() {
@@ -156,41 +154,6 @@ class LogReadBackTest {
     }
 
     @Test
-    void aLogThatMayBeRolledBackFitsIntoTheHeap() {
-        JournaledLog old = new JournaledLog(FeatureLevel.CHECKED_REPLAY - 1);
-        old.write(300, BYTES);
-
-        assertThat(old.log.retainedBytes()).isBetween(HEAP - 2 * BYTES, HEAP);
-    }
-
-    @Test
-    void evictedEntriesCountAgainstTheNodeWhileARollbackWouldLoadThem() {
-        JournaledLog old = new JournaledLog(FeatureLevel.CHECKED_REPLAY - 1);
-        for (JournaledLog each : List.of(old, rig)) {
-            each.write(50, BYTES);
-            each.perform(each.log.share(HEAP / 4, false, 0));
-            assertThat(each.log.bytes()).isLessThan(HEAP / 4);
-        }
-        assertThat(rig.log.chargedBytes()).isLessThan(HEAP / 4);
-        assertThat(old.log.chargedBytes()).isGreaterThan(50 * BYTES);
-
-        old.snapshot(LARGE);
-        assertThat(old.log.chargedBytes()).isLessThan(HEAP / 4);
-    }
-
-    @Test
-    void aLogThatMayBeRolledBackIsCompactedAlthoughEvictionHasEndedTheScarcity() {
-        ReplicatedLog log = Logs.committed(
-                Logs.entries(1, LongStream.generate(() -> 1).limit(500).toArray()), 500, LARGE);
-        log.share(10_000, false, 0);
-        log.share(Long.MAX_VALUE, false, 0);
-        log.compact(new SnapshotRpc.Held(new SnapshotRpc.SnapshotId(Logs.peer("f"), 500, 7), log.last(), 1), 0);
-        log.shareDisk(LARGE, LARGE, 0);
-
-        assertThat(log.retainedBytes()).isLessThan(10_000);
-    }
-
-    @Test
     void aSmallShareEvictsLongBeforeItAsksForASnapshot() {
         rig.write(100, BYTES);
         assertThat(rig.log.share(HEAP / 2, true, 0)).isEmpty();
@@ -302,5 +265,13 @@ class LogReadBackTest {
         rig.from("b", new LogRpc.AppendEntries(1, 2, Logs.id(1, 1), Logs.entries(2, 1), 1, nonce));
 
         assertThatThrownBy(rig::read).isInstanceOf(ForkDetected.class);
+    }
+
+    @Test
+    void evictedEntriesDoNotCountAgainstTheNode() {
+        rig.write(50, BYTES);
+        rig.perform(rig.log.share(HEAP / 4, false, 0));
+
+        assertThat(rig.log.chargedBytes()).isLessThan(HEAP / 4);
     }
 }

@@ -236,7 +236,7 @@ class LogReplicationTest {
 
     @Test
     void aFollowerBehindTheBaseIsProbedAtItsIntervalAndReportedOnce() {
-        ReplicatedLog log = Logs.closed("l", Logs.members("a", "b", "l"), id(5, 1), entries(6, 1));
+        ReplicatedLog log = Logs.closed("l", Logs.working("a", "b", "l"), id(5, 1), entries(6, 1));
         log.fence(3, 1, 0);
         first.addAll(log.lead(3, START));
 

@@ -91,7 +91,7 @@ class LogTransferTest {
 
         assertThat(given).isInstanceOf(AdminResponse.InProgress.class);
         assertThat(log.members().inForce().orders()).containsExactly(new OrderId(Logs.GATEWAY_ID, 1));
-        assertThat(response(after)).isEqualTo(new AdminResponse.Completed(Logs.members("a", "b", "l")));
+        assertThat(response(after)).isEqualTo(new AdminResponse.Completed(Logs.working("a", "b", "l")));
     }
 
     @Test
@@ -119,7 +119,7 @@ class LogTransferTest {
         List<Effect> effects =
                 log.control(Logs.GATEWAY, new Control(Logs.GATEWAY_ID, 9, request, 10_000, ticket), START);
 
-        assertThat(response(effects)).isEqualTo(new AdminResponse.Completed(Logs.members("a", "b", "l")));
+        assertThat(response(effects)).isEqualTo(new AdminResponse.Completed(Logs.working("a", "b", "l")));
         assertThat(all(effects, Effect.Write.class)).isEmpty();
     }
 
@@ -175,7 +175,7 @@ class LogTransferTest {
     @Test
     void transferToANonVoterIsDeclined() {
         Members withLearner = new Members(
-                Logs.members("a", "l").voters(), Logs.members("a", "b", "l").voters(), List.of(peer("z")));
+                Logs.working("a", "l").voters(), Logs.working("a", "b", "l").voters(), List.of(peer("z")));
         ReplicatedLog other = Logs.closed("l", withLearner, List.of());
         other.fence(3, 1, 0);
         other.lead(3, START);

@@ -3,7 +3,6 @@ package io.murmuration.core.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc;
 import java.util.List;
 import java.util.Objects;
@@ -14,8 +13,7 @@ class SlowFollowerTest {
     private static final long T = JournaledLog.T;
     private static final long SNAPSHOT_BYTES = 1L << 30;
 
-    private final JournaledLog rig =
-            new JournaledLog(FeatureLevel.CHECKED_REPLAY, 0, Logs.members("a", "b", "c", "d", "l"), List.of("b", "c"));
+    private final JournaledLog rig = new JournaledLog(0, Logs.working("a", "b", "c", "d", "l"), List.of("b", "c"));
     private final long slow;
 
     SlowFollowerTest() {
@@ -96,7 +94,7 @@ class SlowFollowerTest {
 
     @Test
     void theAdviceNamesTheFoldsOfAFollowerThatKeepsRefusingEntries() {
-        JournaledLog full = new JournaledLog(FeatureLevel.CHECKED_REPLAY);
+        JournaledLog full = new JournaledLog();
         for (long match = 1; match <= 12; match++) {
             // It accepts one entry in each T, and acknowledges no more of the entries that follow.
             for (int answers = 0; answers < 2; answers++) {

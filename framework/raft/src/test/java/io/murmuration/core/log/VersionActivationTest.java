@@ -33,8 +33,8 @@ class VersionActivationTest {
     private static final long LATE = FeatureActivation.ANNOUNCE_TIMEOUTS * T;
     private static final long TERM = 2;
     private static final int LEVEL = FeatureLevel.FLOOR;
-    private static final Members NEW = Logs.members("a", "b", "l");
-    private static final Members AT_ONE = NEW.withFeatureLevel(LEVEL).withMachineVersion(1);
+    private static final Members NEW = Logs.working("a", "b", "l");
+    private static final Members AT_ONE = NEW.withMachineVersion(1);
 
     private static ReplicatedLog log(String self, Members members, int level, int version, List<Entry> entries) {
         Capabilities capabilities = new Capabilities(level, Set.of(), command -> Set.of(), Map.of(), false, version);
@@ -95,12 +95,11 @@ class VersionActivationTest {
     }
 
     @Test
-    void activatesTheLowestVersionInOneEntryWithTheLevel() {
+    void activatesTheLowestVersion() {
         ReplicatedLog log = agreed(leader(NEW, 4), LEVEL, 2, 3);
 
         assertThat(log.last().index()).isEqualTo(2);
-        assertThat(log.entry(2).payload())
-                .isEqualTo(new Payload.MembersSet(NEW.withFeatureLevel(LEVEL).withMachineVersion(2)));
+        assertThat(log.entry(2).payload()).isEqualTo(new Payload.MembersSet(NEW.withMachineVersion(2)));
         assertThat(members(agreed(leader(AT_ONE, 2), LEVEL, 3, 3)).machineVersion())
                 .as("the leader counts too")
                 .isEqualTo(2);
