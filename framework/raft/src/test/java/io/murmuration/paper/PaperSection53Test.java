@@ -90,6 +90,8 @@ class PaperSection53Test {
 
         for (int second = 0; second < 60; second++) {
             pass(1_000);
+            leader.syncAll();
+            group.node("a").syncAll();
             group.network.removeIf(PaperSection53Test::lost);
             group.deliverAll();
         }
@@ -175,7 +177,8 @@ class PaperSection53Test {
         leader.recover(entries(1, 1, 2));
         group.node("a").recover(entries(1, 1, 1));
         group.elect(3, "l", "a", "b");
-        Packet first = group.network.remove(0);
+        group.node("a").receive(group.network.removeFirst()); // the lineage
+        Packet first = group.network.removeFirst();
 
         group.node("a").receive(first);
 
@@ -218,6 +221,7 @@ class PaperSection53Test {
         group.elect(8, "l", "b");
 
         assertThat(group.network)
+                .filteredOn(packet -> packet.message() instanceof AppendEntries)
                 .extracting(packet -> ((AppendEntries) packet.message()).previous())
                 .containsExactly(id(10, 6), id(10, 6));
     }

@@ -111,8 +111,13 @@ class PaperSection542Test {
     }
 
     private void replicateOnlyTheEntryOfTermTwo() {
+        List<Packet> toS3 = group.network.stream()
+                .filter(packet -> packet.to().equals("s3"))
+                .toList();
+        s3.receive(toS3.getFirst()); // the lineage
+        long nonce = ((AppendEntries) toS3.getLast().message()).nonce();
         group.network.clear();
-        AppendEntries append = new AppendEntries(4, 1, id(1, 1), List.of(s1.log.entry(2)), 0);
+        AppendEntries append = new AppendEntries(4, 1, id(1, 1), List.of(s1.log.entry(2)), 0, nonce);
         s3.receive(new Packet(peer("s1"), "s3", append));
         s3.syncAll();
         assertThat(group.network).extracting(Packet::message).containsExactly(new Matched(4, 1, 2));

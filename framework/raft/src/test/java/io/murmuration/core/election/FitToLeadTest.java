@@ -94,13 +94,6 @@ final class FitToLeadTest {
     }
 
     @Test
-    void whileEarlierReleasesMayLeadAnUnfitNodeOnlyWithdrawsItsPriority() {
-        stallIn("another group");
-
-        assertThat(announcedBy(preferredFollower(Rig.THREE))).isZero();
-    }
-
-    @Test
     void drainedAndStarvedNodesAreUnfit() {
         Rig drained = preferredFollower(THREE);
         Rig starved = preferredFollower(THREE);
@@ -343,16 +336,6 @@ final class FitToLeadTest {
 
         follower.passes(T.multipliedBy(3));
         assertThat(announcedBy(follower)).isEqualTo(5);
-    }
-
-    @Test
-    void aSlowLeaderStaysWhileTheVotersCannotSayWhetherTheyAreFit() {
-        leader.members = Rig.THREE;
-        leader.election.membersChanged(Rig.THREE, true, leader.now);
-
-        slowFolds(20, N3_FIT);
-
-        assertThat(chosen()).isEmpty();
     }
 
     @Test

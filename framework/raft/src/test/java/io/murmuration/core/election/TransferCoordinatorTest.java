@@ -534,11 +534,11 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void suspendedPriorityIsReportedAsZeroUntilItIsRestored() {
+    void suspendedPriorityIsReportedAsUnfitUntilItIsRestored() {
         Rig follower = Rig.following(THREE, 1, END, new ElectionSettings(T, 5, OptionalInt.empty()));
 
         follower.election.suspendPriority(true);
-        assertThat(reportedPriorities(follower, 2)).containsExactly(0);
+        assertThat(reportedPriorities(follower, 2)).containsExactly(HeartbeatReply.UNFIT);
 
         follower.election.suspendPriority(false);
         assertThat(reportedPriorities(follower, 3)).containsExactly(5);

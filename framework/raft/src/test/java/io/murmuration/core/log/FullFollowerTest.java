@@ -53,7 +53,7 @@ final class FullFollowerTest {
         follower.fence(2, 1, 0);
         follower.share(1 << 20, true, 0);
         EntryId last = follower.last();
-        long nonce = Logs.introduce(follower, 2);
+        long nonce = Logs.introduce(follower, "l", 2);
 
         // Nothing is committed, and only further entries can change that.
         follower.receive(

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.HandOverStep;
+import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.LogRpc.AppendEntries;
 import io.murmuration.core.model.LogRpc.Matched;
 import io.murmuration.core.model.Members;
@@ -38,7 +39,7 @@ class LogChangeTest {
     private static final AddMembers ADD_C = new AddMembers(List.of("c"));
 
     private static Members with(Members members, List<Peer> outgoing, String... learners) {
-        return new Members(
+        return THREE.then(
                 members.voters(),
                 outgoing,
                 List.of(learners).stream().map(Logs::peer).toList());
@@ -66,7 +67,7 @@ class LogChangeTest {
         assertThat(joint).isEqualTo(with(working("a", "b", "c", "l"), THREE.voters()));
         assertThat(last).isEqualTo(working("a", "b", "c", "l"));
         assertThat(settledEarly).isFalse();
-        assertThat(rig.responses()).endsWith(new Completed(last));
+        assertThat(rig.responses()).endsWith(new Completed(last.bare()));
         assertThat(rig.log.members().change()).isNull();
     }
 
@@ -94,7 +95,8 @@ class LogChangeTest {
         assertThat(two).isEqualTo(working("a", "l"));
         assertThat(three).isEqualTo(THREE);
         assertThat(rig.inForce()).isEqualTo(working("l"));
-        assertThat(rig.responses().get(rig.responses().size() - 1)).isEqualTo(new Completed(working("l")));
+        assertThat(rig.responses().get(rig.responses().size() - 1))
+                .isEqualTo(new Completed(working("l").bare()));
     }
 
     @Test
@@ -139,7 +141,7 @@ class LogChangeTest {
             rig.acks("a");
 
             assertThat(first).isInstanceOf(InProgress.class);
-            assertThat(rig.responses()).endsWith(new Completed(THREE));
+            assertThat(rig.responses()).endsWith(new Completed(THREE.bare()));
         }
         assertThat(rig.history()).containsExactly(THREE, THREE, THREE);
     }
@@ -187,7 +189,10 @@ class LogChangeTest {
                                 .startsWith("Another membership change is in progress: the request to add c has not"
                                         + " completed"));
         assertThat(same).isInstanceOf(InProgress.class);
-        assertThat(rig.responses()).endsWith(new Completed(rig.inForce()), new Completed(rig.inForce()));
+        assertThat(rig.responses())
+                .endsWith(
+                        new Completed(rig.inForce().bare()),
+                        new Completed(rig.inForce().bare()));
     }
 
     /** The copy was in flight when the request completed, and another operator has since reverted the change. */
@@ -206,7 +211,7 @@ class LogChangeTest {
         AdminResponse repeated = rig.repeats(100, new RemoveMembers(List.of("x")));
 
         assertThat(now).isEqualTo(working("a", "b", "l", "x"));
-        assertThat(repeated).isEqualTo(new Completed(THREE));
+        assertThat(repeated).isEqualTo(new Completed(THREE.bare()));
         assertThat(rig.inForce()).isEqualTo(now);
     }
 
@@ -269,7 +274,7 @@ class LogChangeTest {
                 .endsWith(
                         new Declined("The change was canceled by the request to remove c."),
                         new InProgress("The request to add c is being canceled first."));
-        assertThat(rig.responses()).endsWith(new Completed(THREE));
+        assertThat(rig.responses()).endsWith(new Completed(THREE.bare()));
         assertThat(rig.orders(new AddMembers(List.of("x")))).isInstanceOf(InProgress.class);
     }
 
@@ -310,7 +315,8 @@ class LogChangeTest {
                 .isInstanceOfSatisfying(
                         Declined.class,
                         declined -> assertThat(declined.why()).endsWith("has not completed. Retry when it has."));
-        assertThat(rig.responses()).endsWith(new Completed(working("a", "b", "c", "l")));
+        assertThat(rig.responses())
+                .endsWith(new Completed(working("a", "b", "c", "l").bare()));
     }
 
     @Test
@@ -492,7 +498,10 @@ class LogChangeTest {
         Members joint = with(working("a", "l", "z"), THREE.voters());
         ReplicatedLog log = Logs.closed("l", THREE, List.of());
         log.fence(4, 1, 0);
-        log.receive(peer("a"), Logs.append(4, 1, EntryId.NONE, left(joint), 1), 0);
+        log.receive(
+                peer("a"),
+                new LogRpc.AppendEntries(4, 1, EntryId.NONE, left(joint), 1, Logs.introduce(log, "a", 4)),
+                0);
         log.fence(5, 2, 0);
 
         log.lead(5, new Moment(0, 0));
@@ -574,7 +583,7 @@ class LogChangeTest {
         rig.orders(ADD_C);
         rig.met(wiped);
 
-        assertThat(rig.inForce()).isEqualTo(new Members(THREE.voters(), List.of(), List.of(wiped)));
+        assertThat(rig.inForce()).isEqualTo(THREE.then(THREE.voters(), List.of(), List.of(wiped)));
     }
 
     @Test
@@ -587,7 +596,7 @@ class LogChangeTest {
         rig.acks("a");
 
         assertThat(last).isEqualTo(THREE);
-        assertThat(rig.responses()).endsWith(new Completed(THREE));
+        assertThat(rig.responses()).endsWith(new Completed(THREE.bare()));
     }
 
     /** §6: "the leader ... replicates log entries but does not count itself in majorities". */
@@ -609,7 +618,7 @@ class LogChangeTest {
         assertThat(byHalf).isEqualTo(index - 1);
         assertThat(early).isEmpty();
         assertThat(rig.log.commit()).isEqualTo(index);
-        assertThat(rig.responses()).endsWith(new Completed(working("a", "b")));
+        assertThat(rig.responses()).endsWith(new Completed(working("a", "b").bare()));
         assertThat(all(rig.effects, Effect.HandOver.class)).containsExactly(HANDS_OVER);
         assertThat(all(rig.effects, Effect.SteppedDown.class)).isEmpty();
         assertThat(Logs.sent(rig.effects, "a", AppendEntries.class))
@@ -664,7 +673,7 @@ class LogChangeTest {
     /** A restart loses the commit index, and the configuration at the base may not include the removed node. */
     @Test
     void newLeaderReplicatesToTheLastRemovedNodeEvenIfItWasNoInitialMember() {
-        Members joint = new Members(working("a", "l").voters(), THREE.voters(), List.of());
+        Members joint = THREE.then(working("a", "l").voters(), THREE.voters(), List.of());
         List<Entry> changes = new ArrayList<>();
         for (Members next : List.of(THREE, joint, working("a", "l"))) {
             changes.add(new Entry(Logs.id(changes.size() + 1, 4), 0, new MembersSet(next)));
@@ -726,11 +735,11 @@ class LogChangeTest {
             rig.ack(wiped);
         }
 
-        Members last = Members.voting(List.of(peer("a"), wiped, L));
-        assertThat(learning).isEqualTo(new Members(THREE.voters(), List.of(), List.of(wiped)));
-        assertThat(joint).isEqualTo(new Members(last.voters(), THREE.voters(), List.of()));
+        Members last = THREE.then(List.of(peer("a"), wiped, L), List.of(), List.of());
+        assertThat(learning).isEqualTo(THREE.then(THREE.voters(), List.of(), List.of(wiped)));
+        assertThat(joint).isEqualTo(THREE.then(last.voters(), THREE.voters(), List.of()));
         assertThat(rig.inForce()).isEqualTo(last);
-        assertThat(rig.responses()).endsWith(new Completed(last));
+        assertThat(rig.responses()).endsWith(new Completed(last.bare()));
         assertThat(all(rig.effects, Effect.Warn.class))
                 .as("nobody is taken for damaged")
                 .isEmpty();
@@ -744,7 +753,7 @@ class LogChangeTest {
         rig.met(peer("b"));
         rig.acks("a");
 
-        assertThat(rig.responses()).endsWith(new Completed(THREE));
+        assertThat(rig.responses()).endsWith(new Completed(THREE.bare()));
         assertThat(rig.history()).containsExactly(THREE);
     }
 
@@ -789,7 +798,7 @@ class LogChangeTest {
         rig.passes(Logs.T.multipliedBy(6), () -> rig.acks("a"));
         rig.met(again);
 
-        assertThat(replaced).isEqualTo(Members.voting(List.of(peer("a"), wiped, L)));
+        assertThat(replaced).isEqualTo(THREE.then(List.of(peer("a"), wiped, L), List.of(), List.of()));
         assertThat(tooSoon).as("silent for 15 T, and replaced 15 T ago").isEqualTo(replaced);
         assertThat(rig.inForce().learners()).containsExactly(again);
     }

@@ -98,7 +98,8 @@ class LogFollowerTest {
         log.fence(3, 2, 0);
         List<Effect> another = log.receive(peer("x"), append(3, 1, NONE, List.of(), 0), 0);
 
-        assertThat(sent(first, "l", TypesKnown.class)).containsExactly(new TypesKnown(2, 0, Set.of("Add")));
+        assertThat(sent(first, "l", TypesKnown.class))
+                .containsExactly(new TypesKnown(2, 0, Set.of("Add", "feature-level=8")));
         assertThat(sent(second, "l", TypesKnown.class)).isEmpty();
         assertThat(sent(again, "l", TypesKnown.class))
                 .as("the first may be lost")

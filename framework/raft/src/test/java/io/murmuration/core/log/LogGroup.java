@@ -6,11 +6,14 @@ import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Lineage;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.ReplicaMetadata;
+import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -61,6 +64,7 @@ public final class LogGroup {
         public long fed;
         public long applied;
         public boolean flushAsked;
+        private Lineage lineage = Lineage.EMPTY;
         private long checked;
         private EntryId ledLast = EntryId.NONE;
         private Effect.Fenced fenced = new Effect.Fenced(0, 0, EntryId.NONE, Members.NONE, false);
@@ -74,7 +78,15 @@ public final class LogGroup {
             ReplicatedLog opened = new ReplicatedLog(
                     peer,
                     Logs.settings(),
-                    new Recovered(peer.incarnation(), Logs.GATEWAY_ID, Ballot.NONE, EntryId.NONE, members, disk));
+                    new Recovered(
+                            peer.incarnation(),
+                            Logs.GATEWAY_ID,
+                            Ballot.NONE,
+                            EntryId.NONE,
+                            members,
+                            members,
+                            disk,
+                            new ReplicaMetadata(0, lineage, null, null, null)));
             fed = 0;
             applied = 0;
             checked = 0;
@@ -128,6 +140,14 @@ public final class LogGroup {
         }
 
         private void persist(Effect.Write write) {
+            for (StoreRecord record : write.records()) {
+                if (record instanceof StoreRecord.LineageNoted noted) {
+                    lineage = noted.lineage();
+                }
+            }
+            if (!(write.record() instanceof StoreRecord.EntriesAppended)) {
+                return;
+            }
             int keep = (int) write.appended().first().index() - 1;
             assertThat(keep).isLessThanOrEqualTo(disk.size());
             disk.subList(keep, disk.size()).clear();

@@ -187,8 +187,8 @@ class LogInstallTest {
         ReplicatedLog log = new ReplicatedLog(peer("f"), new LogSettings(Logs.T, size, 0), read);
         log.fence(1, 1, 0);
 
-        log.receive(peer("l"), Logs.append(1, 1, EntryId.NONE, entries(1, 1, 1), 0), 0);
-        List<Effect> full = log.receive(peer("l"), Logs.append(1, 2, id(2, 1), entries(3, 1), 0), 0);
+        log.receive(peer("l"), Logs.append(1, 1, EntryId.NONE, entries(1, 1, 1), 1), 0);
+        List<Effect> full = log.receive(peer("l"), Logs.append(1, 2, id(2, 1), entries(3, 1), 1), 0);
         List<Effect> written = log.written(1, 0);
 
         assertThat(log.last()).isEqualTo(id(2, 1));

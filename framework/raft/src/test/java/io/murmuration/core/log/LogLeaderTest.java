@@ -24,6 +24,7 @@ import io.murmuration.core.model.ClientRpc.Refused;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.LogRpc.AppendEntries;
 import io.murmuration.core.model.LogRpc.Matched;
 import io.murmuration.core.model.LogRpc.TypesKnown;
@@ -54,8 +55,13 @@ class LogLeaderTest {
 
         Entry noOp = new Entry(id(3, 3), 1_000, new Payload.NoOp());
         assertThat(one(first, Effect.Write.class).appended().entries()).containsExactly(noOp);
-        assertThat(sentAppend(first, "a")).isEqualTo(append(3, 1, id(2, 2), List.of(noOp), 0));
-        assertThat(sentAppend(first, "b")).isEqualTo(append(3, 1, id(2, 2), List.of(noOp), 0));
+        long nonce = sent(first, "a", LogRpc.LineageIs.class)
+                .getFirst()
+                .lineage()
+                .of(3)
+                .nonce();
+        assertThat(sentAppend(first, "a")).isEqualTo(append(3, 1, id(2, 2), List.of(noOp), 0, nonce));
+        assertThat(sentAppend(first, "b")).isEqualTo(append(3, 1, id(2, 2), List.of(noOp), 0, nonce));
     }
 
     @Test
@@ -365,11 +371,12 @@ class LogLeaderTest {
         commitNoOp(log);
         proposeAndFlush(log, 1, 8, 1, 2, 3);
         log.fence(4, 1, 0);
+        long nonce = Logs.introduce(log, "a", 4, id(2, 3));
 
-        List<Effect> same = log.receive(peer("a"), append(4, 1, id(2, 3), List.of(), 2), 0);
-        List<Effect> truncated = log.receive(peer("a"), append(4, 2, id(2, 3), entries(3, 4, 4), 2), 0);
-        List<Effect> committed = log.receive(peer("a"), append(4, 3, id(4, 4), List.of(), 4), 0);
-        List<Effect> again = log.receive(peer("a"), append(4, 4, id(4, 4), List.of(), 4), 0);
+        List<Effect> same = log.receive(peer("a"), append(4, 1, id(2, 3), List.of(), 2, nonce), 0);
+        List<Effect> truncated = log.receive(peer("a"), append(4, 2, id(2, 3), entries(3, 4, 4), 2, nonce), 0);
+        List<Effect> committed = log.receive(peer("a"), append(4, 3, id(4, 4), List.of(), 4, nonce), 0);
+        List<Effect> again = log.receive(peer("a"), append(4, 4, id(4, 4), List.of(), 4, nonce), 0);
 
         assertThat(answers(same)).isEmpty();
         assertThat(answers(truncated)).isEmpty();
@@ -391,7 +398,10 @@ class LogLeaderTest {
         long[] terms = new long[(int) end];
         Arrays.fill(terms, 4);
 
-        List<Effect> effects = log.receive(peer("a"), append(4, 1, id(1, 3), entries(2, terms), 1 + end), 0);
+        List<Effect> effects = log.receive(
+                peer("a"),
+                append(4, 1, id(1, 3), entries(2, terms), 1 + end, Logs.introduce(log, "a", 4, id(1, 3))),
+                0);
 
         assertThat(answers(effects))
                 .hasSize(Proposals.DOUBTS_MAX)

@@ -30,10 +30,10 @@ class LogMemoryPolicyTest {
 
     @Test
     void asksForASnapshotOnceAndThenKeepsAQuarterOfItsShare() {
-        List<Effect> first = log.share(40 * SIZE, false, 0);
-        List<Effect> again = log.share(40 * SIZE, false, 1);
+        List<Effect> first = log.shareDisk(40 * SIZE, Long.MAX_VALUE, 0);
+        List<Effect> again = log.shareDisk(40 * SIZE, Long.MAX_VALUE, 1);
         log.compact(held(ENTRIES), 2);
-        List<Effect> then = log.share(40 * SIZE, false, 3);
+        List<Effect> then = log.shareDisk(40 * SIZE, Long.MAX_VALUE, 3);
 
         assertThat(first).containsExactly(new Effect.TakeSnapshot());
         assertThat(again).isEmpty();
@@ -43,9 +43,10 @@ class LogMemoryPolicyTest {
 
     @Test
     void asksAgainWhenNoSnapshotHasCome() {
-        log.share(40 * SIZE, false, 0);
+        log.shareDisk(40 * SIZE, Long.MAX_VALUE, 0);
 
-        assertThat(log.share(40 * SIZE, false, Leader.ASK_TIMEOUTS * T)).containsExactly(new Effect.TakeSnapshot());
+        assertThat(log.shareDisk(40 * SIZE, Long.MAX_VALUE, Leader.ASK_TIMEOUTS * T))
+                .containsExactly(new Effect.TakeSnapshot());
     }
 
     @Test
@@ -58,20 +59,21 @@ class LogMemoryPolicyTest {
 
     /** Other groups may fill the node's memory for long, and a group within its share must not be rejected forever. */
     @Test
-    void compactsToItsShareWhenTheShareBecomesStrict() {
+    void evictsToItsShareWhenTheShareBecomesStrict() {
         log.compact(held(ENTRIES), 0);
 
         log.share(ENTRIES * SIZE, true, 1);
 
-        assertThat(log.bytes()).isEqualTo(ENTRIES / 4 * SIZE);
+        assertThat(log.bytes()).isLessThan(ENTRIES / 2 * SIZE);
+        assertThat(log.retainedBytes()).isEqualTo(ENTRIES * SIZE);
     }
 
     @Test
     void asksForNoSnapshotThatWouldFreeNothing() {
         log.compact(held(ENTRIES), 0);
-        log.share(40 * SIZE, false, 1);
+        log.shareDisk(40 * SIZE, Long.MAX_VALUE, 1);
 
-        assertThat(log.share(SIZE, false, 2)).noneMatch(Effect.TakeSnapshot.class::isInstance);
+        assertThat(log.shareDisk(SIZE, Long.MAX_VALUE, 2)).noneMatch(Effect.TakeSnapshot.class::isInstance);
     }
 
     @Test

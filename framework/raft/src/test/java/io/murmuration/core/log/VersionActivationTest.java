@@ -175,28 +175,10 @@ class VersionActivationTest {
     }
 
     @Test
-    void activatesNoVersionBelowItsFeatureLevel() {
-        ReplicatedLog log = agreed(leader(NEW, 1), FeatureLevel.LINEAGE, 1, 1);
-
-        assertThat(members(log)).isEqualTo(NEW.withFeatureLevel(FeatureLevel.LINEAGE));
-        assertThat(log.view(LATE).leading().holdingVersionBack()).containsExactly("a", "b");
-    }
-
-    @Test
     void aHigherLevelNeverLowersTheVersion() {
         assertThat(new Support(LEVEL + 1, 0).activatedIn(AT_ONE)).isEqualTo(AT_ONE.withFeatureLevel(LEVEL + 1));
         assertThat(new Support(0, 2).activatedIn(AT_ONE)).isEqualTo(AT_ONE.withMachineVersion(2));
         assertThat(members(agreed(leader(AT_ONE, 2), LEVEL, 0, 0))).isEqualTo(AT_ONE);
-    }
-
-    @Test
-    void asksOnlyAMemberThatHasAnnouncedAVersion() {
-        ReplicatedLog log = leader(NEW, 1);
-        announce(log, "a", LEVEL, 1);
-        List<Effect> effects = announce(log, "b", FeatureLevel.LINEAGE, 0);
-
-        assertThat(sent(effects, "a", ConfirmLevel.class)).containsExactly(new ConfirmLevel(TERM, 1, true));
-        assertThat(sent(effects, "b", ConfirmLevel.class)).containsExactly(new ConfirmLevel(TERM, 1, false));
     }
 
     @Test
@@ -209,20 +191,7 @@ class VersionActivationTest {
         assertThat(sent(older, "l", LevelConfirmed.class)).containsExactly(new LevelConfirmed(TERM, 1, LEVEL));
         assertThat(sent(newer, "l", LevelConfirmed.class)).containsExactly(new LevelConfirmed(TERM, 2, LEVEL, 5));
         assertThat(sent(older, "l", TypesKnown.class).get(0).types())
-                .containsExactlyInAnyOrder("feature-level=3", "setting:machine-version=5");
-    }
-
-    @Test
-    void keepsAVersionThatWasAnnouncedDuringARoundForTheLevel() {
-        ReplicatedLog log = leader(NEW, 1);
-        announce(log, "a", LEVEL, 1);
-        announce(log, "b", LEVEL, 0);
-        announce(log, "b", LEVEL, 1);
-        confirm(log, "a", LEVEL, 1);
-        confirm(log, "b", LEVEL, 0);
-
-        assertThat(sent(acknowledge(log, "a", "b"), "b", ConfirmLevel.class))
-                .containsExactly(new ConfirmLevel(TERM, 2, true));
+                .containsExactlyInAnyOrder("feature-level=8", "setting:machine-version=5");
     }
 
     @Test
@@ -246,17 +215,9 @@ class VersionActivationTest {
     }
 
     @Test
-    void aNewGroupWithoutAVersionWaitsForItsLevel() {
-        ReplicatedLog log = leader(NEW, 0);
-
-        assertThat(accepts(log, 0)).isFalse();
-        assertThat(accepts(agreed(log, LEVEL, 0, 0), 0)).isTrue();
-    }
-
-    @Test
     void aNewGroupDoesNotWaitForAnOlderOrSilentMember() {
         ReplicatedLog mixed = leader(NEW, 1);
-        announce(mixed, "a", FeatureLevel.BASE, 0);
+        announce(mixed, "a", LEVEL, 0);
 
         assertThat(accepts(mixed, 0)).isTrue();
         assertThat(accepts(leader(NEW, 1), LATE)).isTrue();

@@ -89,7 +89,7 @@ public final class Situation {
     }
 
     private Situation(long logBytesMax, List<String> initialMembers) {
-        Members members = Logs.members(initialMembers.toArray(String[]::new));
+        Members members = Logs.working(initialMembers.toArray(String[]::new));
         for (String node : NODES) {
             Peer self = Logs.peer(node);
             Recovered nothing =

@@ -7,7 +7,6 @@ import io.murmuration.actor.format.WireSerializer;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Replay;
@@ -82,8 +81,7 @@ final class EvaluatingGroup {
             this.name = name;
             this.links = new LinkWindows(pieceBytesMax);
             nodes.put(name, this);
-            store(new StoreRecord.Founded(
-                    Logs.GATEWAY_ID, Logs.members("a", "b", "l").withFeatureLevel(FeatureLevel.LOGGED_RESULTS)));
+            store(new StoreRecord.Founded(Logs.GATEWAY_ID, Logs.working("a", "b", "l")));
             restart();
         }
 
