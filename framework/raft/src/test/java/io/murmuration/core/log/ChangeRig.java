@@ -4,6 +4,7 @@ import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ClientRpc.ControlReply;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc.AppendEntries;
 import io.murmuration.core.model.LogRpc.Matched;
 import io.murmuration.core.model.Members;
@@ -33,7 +34,13 @@ final class ChangeRig {
     private final Map<String, Long> sequences = new HashMap<>();
 
     private ChangeRig(LogSettings settings, Members members, List<Entry> recovered) {
-        Recovered read = new Recovered(L.incarnation(), Logs.GATEWAY_ID, Ballot.NONE, EntryId.NONE, members, recovered);
+        Recovered read = new Recovered(
+                L.incarnation(),
+                Logs.GATEWAY_ID,
+                Ballot.NONE,
+                EntryId.NONE,
+                members.withFeatureLevel(FeatureLevel.FLOOR),
+                recovered);
         log = new ReplicatedLog(L, settings, read);
         log.machineReady(0);
     }
@@ -60,7 +67,7 @@ final class ChangeRig {
 
     /** An entry that a predecessor left. */
     static List<Entry> left(Members members) {
-        return List.of(new Entry(Logs.id(1, 4), 0, new MembersSet(members)));
+        return List.of(new Entry(Logs.id(1, 4), 0, new MembersSet(members.withFeatureLevel(FeatureLevel.FLOOR))));
     }
 
     Moment moment() {

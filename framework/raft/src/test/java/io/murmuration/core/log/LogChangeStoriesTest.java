@@ -71,7 +71,7 @@ class LogChangeStoriesTest {
     /** Two new members must be caught up at the same time, because the joint configuration waits for both. */
     @Test
     void promotionWaitsUntilAllLearnersAreCaughtUpAtTheSameTime() {
-        ChangeRig rig = ChangeRig.leading(Logs.working("l"));
+        ChangeRig rig = ChangeRig.leading(members("l"));
         rig.orders(new SetMembers(List.of("c", "d")));
         rig.met(peer("c"));
         rig.met(peer("d"));

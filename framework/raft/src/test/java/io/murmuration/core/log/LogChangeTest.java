@@ -3,15 +3,14 @@ package io.murmuration.core.log;
 import static io.murmuration.core.log.ChangeRig.L;
 import static io.murmuration.core.log.ChangeRig.left;
 import static io.murmuration.core.log.Logs.all;
+import static io.murmuration.core.log.Logs.members;
 import static io.murmuration.core.log.Logs.peer;
 import static io.murmuration.core.log.Logs.propose;
-import static io.murmuration.core.log.Logs.working;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.HandOverStep;
-import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.LogRpc.AppendEntries;
 import io.murmuration.core.model.LogRpc.Matched;
 import io.murmuration.core.model.Members;
@@ -34,12 +33,12 @@ import org.junit.jupiter.api.Test;
 
 /** How the leader l changes the members (§6, thesis 4). */
 class LogChangeTest {
-    private static final Members THREE = working("a", "b", "l");
+    private static final Members THREE = members("a", "b", "l");
     private static final Effect.HandOver HANDS_OVER = new Effect.HandOver(5, new HandOverStep.Wanted(List.of()));
     private static final AddMembers ADD_C = new AddMembers(List.of("c"));
 
     private static Members with(Members members, List<Peer> outgoing, String... learners) {
-        return THREE.then(
+        return new Members(
                 members.voters(),
                 outgoing,
                 List.of(learners).stream().map(Logs::peer).toList());
@@ -64,16 +63,16 @@ class LogChangeTest {
         assertThat(first).isInstanceOf(InProgress.class);
         assertThat(all(rig.effects, Effect.Identify.class)).containsExactly(new Effect.Identify("c"));
         assertThat(learning).isEqualTo(with(THREE, List.of(), "c"));
-        assertThat(joint).isEqualTo(with(working("a", "b", "c", "l"), THREE.voters()));
-        assertThat(last).isEqualTo(working("a", "b", "c", "l"));
+        assertThat(joint).isEqualTo(with(members("a", "b", "c", "l"), THREE.voters()));
+        assertThat(last).isEqualTo(members("a", "b", "c", "l"));
         assertThat(settledEarly).isFalse();
-        assertThat(rig.responses()).endsWith(new Completed(last.bare()));
+        assertThat(rig.responses()).endsWith(new Completed(last));
         assertThat(rig.log.members().change()).isNull();
     }
 
     @Test
     void growsFromOneToTwoToThreeAndBackToOne() {
-        ChangeRig rig = ChangeRig.leading(working("l"));
+        ChangeRig rig = ChangeRig.leading(members("l"));
 
         rig.orders(new AddMembers(List.of("a")));
         rig.met(peer("a"));
@@ -92,23 +91,22 @@ class LogChangeTest {
             rig.acks("a", "b");
         }
 
-        assertThat(two).isEqualTo(working("a", "l"));
+        assertThat(two).isEqualTo(members("a", "l"));
         assertThat(three).isEqualTo(THREE);
-        assertThat(rig.inForce()).isEqualTo(working("l"));
-        assertThat(rig.responses().get(rig.responses().size() - 1))
-                .isEqualTo(new Completed(working("l").bare()));
+        assertThat(rig.inForce()).isEqualTo(members("l"));
+        assertThat(rig.responses().get(rig.responses().size() - 1)).isEqualTo(new Completed(members("l")));
     }
 
     @Test
     void replacesAllVotersOnlyWhenANewOneHasAppliedTheLog() {
-        ChangeRig rig = ChangeRig.leading(working("l"));
+        ChangeRig rig = ChangeRig.leading(members("l"));
         rig.orders(new SetMembers(List.of("a")));
         rig.met(peer("a"));
         rig.log.handOver(5, new HandOverStep.Replaying(List.of(peer("a"))), 0);
 
         rig.acks("a");
         rig.acks("a");
-        assertThat(rig.inForce()).isEqualTo(with(working("l"), List.of(), "a"));
+        assertThat(rig.inForce()).isEqualTo(with(members("l"), List.of(), "a"));
 
         rig.log.handOver(5, new HandOverStep.Replaying(List.of()), 0);
         assertThat(rig.inForce().voters()).containsExactly(peer("a"));
@@ -141,14 +139,14 @@ class LogChangeTest {
             rig.acks("a");
 
             assertThat(first).isInstanceOf(InProgress.class);
-            assertThat(rig.responses()).endsWith(new Completed(THREE.bare()));
+            assertThat(rig.responses()).endsWith(new Completed(THREE));
         }
         assertThat(rig.history()).containsExactly(THREE, THREE, THREE);
     }
 
     @Test
     void declinesToRemoveTheLastVoter() {
-        ChangeRig rig = ChangeRig.leading(working("l"));
+        ChangeRig rig = ChangeRig.leading(members("l"));
 
         AdminResponse response = rig.orders(new RemoveMembers(List.of("l")));
 
@@ -189,10 +187,7 @@ class LogChangeTest {
                                 .startsWith("Another membership change is in progress: the request to add c has not"
                                         + " completed"));
         assertThat(same).isInstanceOf(InProgress.class);
-        assertThat(rig.responses())
-                .endsWith(
-                        new Completed(rig.inForce().bare()),
-                        new Completed(rig.inForce().bare()));
+        assertThat(rig.responses()).endsWith(new Completed(rig.inForce()), new Completed(rig.inForce()));
     }
 
     /** The copy was in flight when the request completed, and another operator has since reverted the change. */
@@ -210,8 +205,8 @@ class LogChangeTest {
 
         AdminResponse repeated = rig.repeats(100, new RemoveMembers(List.of("x")));
 
-        assertThat(now).isEqualTo(working("a", "b", "l", "x"));
-        assertThat(repeated).isEqualTo(new Completed(THREE.bare()));
+        assertThat(now).isEqualTo(members("a", "b", "l", "x"));
+        assertThat(repeated).isEqualTo(new Completed(THREE));
         assertThat(rig.inForce()).isEqualTo(now);
     }
 
@@ -274,7 +269,7 @@ class LogChangeTest {
                 .endsWith(
                         new Declined("The change was canceled by the request to remove c."),
                         new InProgress("The request to add c is being canceled first."));
-        assertThat(rig.responses()).endsWith(new Completed(THREE.bare()));
+        assertThat(rig.responses()).endsWith(new Completed(THREE));
         assertThat(rig.orders(new AddMembers(List.of("x")))).isInstanceOf(InProgress.class);
     }
 
@@ -315,8 +310,7 @@ class LogChangeTest {
                 .isInstanceOfSatisfying(
                         Declined.class,
                         declined -> assertThat(declined.why()).endsWith("has not completed. Retry when it has."));
-        assertThat(rig.responses())
-                .endsWith(new Completed(working("a", "b", "c", "l").bare()));
+        assertThat(rig.responses()).endsWith(new Completed(members("a", "b", "c", "l")));
     }
 
     @Test
@@ -430,7 +424,7 @@ class LogChangeTest {
 
     @Test
     void aLearnerNeverCounts() {
-        ChangeRig rig = ChangeRig.leading(working("a", "l"));
+        ChangeRig rig = ChangeRig.leading(members("a", "l"));
         rig.orders(ADD_C);
         rig.met(peer("c"));
         long learners = rig.log.last().index();
@@ -467,14 +461,14 @@ class LogChangeTest {
         assertThat(joint.joint()).isTrue();
         assertThat(byTheNew).isLessThan(index);
         assertThat(byBoth).isEqualTo(index);
-        assertThat(last).isEqualTo(working("c", "d", "l"));
+        assertThat(last).isEqualTo(members("c", "d", "l"));
         assertThat(byTheOld).isEqualTo(index);
         assertThat(rig.log.commit()).isEqualTo(index + 1);
     }
 
     @Test
     void newLeaderCompletesAJointConfigurationOnceItsNoOpIsCommitted() {
-        Members joint = with(working("a", "l", "z"), THREE.voters());
+        Members joint = with(members("a", "l", "z"), THREE.voters());
         ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, left(joint));
 
         List<Members> before = rig.history();
@@ -485,7 +479,7 @@ class LogChangeTest {
 
         assertThat(before).containsExactly(joint);
         assertThat(meanwhile).isInstanceOf(InProgress.class);
-        assertThat(after).isEqualTo(working("a", "l", "z"));
+        assertThat(after).isEqualTo(members("a", "l", "z"));
         assertThat(later)
                 .isInstanceOfSatisfying(
                         InProgress.class,
@@ -495,13 +489,10 @@ class LogChangeTest {
     /** The bug of 2015 again: even with the joint configuration committed, a leader must first commit its own no-op. */
     @Test
     void newLeaderWaitsForItsNoOpEvenIfTheJointConfigurationIsCommitted() {
-        Members joint = with(working("a", "l", "z"), THREE.voters());
+        Members joint = with(members("a", "l", "z"), THREE.voters());
         ReplicatedLog log = Logs.closed("l", THREE, List.of());
         log.fence(4, 1, 0);
-        log.receive(
-                peer("a"),
-                new LogRpc.AppendEntries(4, 1, EntryId.NONE, left(joint), 1, Logs.introduce(log, "a", 4)),
-                0);
+        log.receive(peer("a"), Logs.append(4, 1, EntryId.NONE, left(joint), 1), 0);
         log.fence(5, 2, 0);
 
         log.lead(5, new Moment(0, 0));
@@ -509,10 +500,10 @@ class LogChangeTest {
 
         assertThat(log.commit()).isEqualTo(1);
         assertThat(log.last()).isEqualTo(Logs.id(2, 5));
-        assertThat(log.members().inForce()).isEqualTo(joint);
+        assertThat(log.members().inForce().bare()).isEqualTo(joint);
         log.receive(peer("b"), new Matched(5, 1, 2), Logs.T.toNanos());
         log.receive(peer("z"), new Matched(5, 1, 2), Logs.T.toNanos());
-        assertThat(log.members().inForce()).isEqualTo(working("a", "l", "z"));
+        assertThat(log.members().inForce().bare()).isEqualTo(members("a", "l", "z"));
     }
 
     @Test
@@ -583,7 +574,7 @@ class LogChangeTest {
         rig.orders(ADD_C);
         rig.met(wiped);
 
-        assertThat(rig.inForce()).isEqualTo(THREE.then(THREE.voters(), List.of(), List.of(wiped)));
+        assertThat(rig.inForce()).isEqualTo(new Members(THREE.voters(), List.of(), List.of(wiped)));
     }
 
     @Test
@@ -596,7 +587,7 @@ class LogChangeTest {
         rig.acks("a");
 
         assertThat(last).isEqualTo(THREE);
-        assertThat(rig.responses()).endsWith(new Completed(THREE.bare()));
+        assertThat(rig.responses()).endsWith(new Completed(THREE));
     }
 
     /** §6: "the leader ... replicates log entries but does not count itself in majorities". */
@@ -614,11 +605,11 @@ class LogChangeTest {
         rig.effects.clear();
         rig.acks("b");
 
-        assertThat(last).isEqualTo(working("a", "b"));
+        assertThat(last).isEqualTo(members("a", "b"));
         assertThat(byHalf).isEqualTo(index - 1);
         assertThat(early).isEmpty();
         assertThat(rig.log.commit()).isEqualTo(index);
-        assertThat(rig.responses()).endsWith(new Completed(working("a", "b").bare()));
+        assertThat(rig.responses()).endsWith(new Completed(members("a", "b")));
         assertThat(all(rig.effects, Effect.HandOver.class)).containsExactly(HANDS_OVER);
         assertThat(all(rig.effects, Effect.SteppedDown.class)).isEmpty();
         assertThat(Logs.sent(rig.effects, "a", AppendEntries.class))
@@ -634,7 +625,7 @@ class LogChangeTest {
 
     @Test
     void newLeaderOutsideTheConfigurationCommitsItAndTransfersLeadership() {
-        ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, left(working("c", "d", "e")));
+        ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, left(members("c", "d", "e")));
 
         rig.acks("c");
         List<Effect.HandOver> early = all(rig.effects, Effect.HandOver.class);
@@ -664,7 +655,7 @@ class LogChangeTest {
         rig.effects.clear();
         rig.passes(Logs.T.multipliedBy(5), () -> rig.acks("a"));
 
-        assertThat(last).isEqualTo(working("a", "l"));
+        assertThat(last).isEqualTo(members("a", "l"));
         assertThat(byTheRemoved).isLessThan(index);
         assertThat(told).isTrue();
         assertThat(rig.spokenTo()).containsExactly("a");
@@ -673,13 +664,13 @@ class LogChangeTest {
     /** A restart loses the commit index, and the configuration at the base may not include the removed node. */
     @Test
     void newLeaderReplicatesToTheLastRemovedNodeEvenIfItWasNoInitialMember() {
-        Members joint = THREE.then(working("a", "l").voters(), THREE.voters(), List.of());
+        Members joint = new Members(members("a", "l").voters(), THREE.voters(), List.of());
         List<Entry> changes = new ArrayList<>();
-        for (Members next : List.of(THREE, joint, working("a", "l"))) {
+        for (Members next : List.of(THREE, joint, members("a", "l"))) {
             changes.add(new Entry(Logs.id(changes.size() + 1, 4), 0, new MembersSet(next)));
         }
 
-        ChangeRig rig = ChangeRig.fresh(Logs.settings(), working("a", "l"), changes);
+        ChangeRig rig = ChangeRig.fresh(Logs.settings(), members("a", "l"), changes);
 
         assertThat(rig.spokenTo()).containsExactly("a", "b");
     }
@@ -735,11 +726,11 @@ class LogChangeTest {
             rig.ack(wiped);
         }
 
-        Members last = THREE.then(List.of(peer("a"), wiped, L), List.of(), List.of());
-        assertThat(learning).isEqualTo(THREE.then(THREE.voters(), List.of(), List.of(wiped)));
-        assertThat(joint).isEqualTo(THREE.then(last.voters(), THREE.voters(), List.of()));
+        Members last = Members.voting(List.of(peer("a"), wiped, L));
+        assertThat(learning).isEqualTo(new Members(THREE.voters(), List.of(), List.of(wiped)));
+        assertThat(joint).isEqualTo(new Members(last.voters(), THREE.voters(), List.of()));
         assertThat(rig.inForce()).isEqualTo(last);
-        assertThat(rig.responses()).endsWith(new Completed(last.bare()));
+        assertThat(rig.responses()).endsWith(new Completed(last));
         assertThat(all(rig.effects, Effect.Warn.class))
                 .as("nobody is taken for damaged")
                 .isEmpty();
@@ -753,7 +744,7 @@ class LogChangeTest {
         rig.met(peer("b"));
         rig.acks("a");
 
-        assertThat(rig.responses()).endsWith(new Completed(THREE.bare()));
+        assertThat(rig.responses()).endsWith(new Completed(THREE));
         assertThat(rig.history()).containsExactly(THREE);
     }
 
@@ -798,7 +789,7 @@ class LogChangeTest {
         rig.passes(Logs.T.multipliedBy(6), () -> rig.acks("a"));
         rig.met(again);
 
-        assertThat(replaced).isEqualTo(THREE.then(List.of(peer("a"), wiped, L), List.of(), List.of()));
+        assertThat(replaced).isEqualTo(Members.voting(List.of(peer("a"), wiped, L)));
         assertThat(tooSoon).as("silent for 15 T, and replaced 15 T ago").isEqualTo(replaced);
         assertThat(rig.inForce().learners()).containsExactly(again);
     }

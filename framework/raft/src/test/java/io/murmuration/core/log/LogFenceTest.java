@@ -180,7 +180,7 @@ class LogFenceTest {
         assertThatThrownBy(() -> leader.receive(peer("a"), append(2, 1, EntryId.NONE, List.of(), 0), 0))
                 .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("the leader of term 2, which l");
-        assertThatThrownBy(() -> Logs.introduce(resigned, "a", 2)).isInstanceOf(InvariantViolation.class);
+        assertThatThrownBy(() -> Logs.introduce(resigned, "a", 2, EntryId.NONE)).isInstanceOf(InvariantViolation.class);
     }
 
     @Test

@@ -126,6 +126,7 @@ class LogReplicationTest {
 
         log.receive(peer("a"), new Matched(3, 2, 1), 0);
         log.receive(peer("b"), new Matched(3, 2, 1), 0);
+        storeCommit(log);
         assertThat(log.wakeAt())
                 .isEqualTo(Replication.COMMIT_NOTIFICATION_DELAY_NANOS + Replication.REMINDER_TIMEOUTS * T);
     }
@@ -263,7 +264,7 @@ class LogReplicationTest {
         List<Effect> later = log.wake(2 * Replication.COMMIT_NOTIFICATION_DELAY_NANOS);
 
         assertThat(early).isEmpty();
-        assertThat(sentAppend(due, "a")).isEqualTo(Logs.append(3, 2, id(1, 3), List.of(), 1));
+        assertThat(sentAppend(due, "a")).isEqualTo(Logs.append(3, 2, id(1, 3), List.of(), 1, nonce()));
         assertThat(later).isEmpty();
     }
 
@@ -316,6 +317,7 @@ class LogReplicationTest {
         log.receive(peer("a"), new Matched(3, 2, 1), Replication.COMMIT_NOTIFICATION_DELAY_NANOS);
         log.receive(peer("b"), new Matched(3, 2, 1), Replication.COMMIT_NOTIFICATION_DELAY_NANOS);
         log.written(1, Replication.COMMIT_NOTIFICATION_DELAY_NANOS);
+        storeCommit(log);
         long due = Replication.COMMIT_NOTIFICATION_DELAY_NANOS + Replication.REMINDER_TIMEOUTS * T;
 
         long wakeAt = log.wakeAt();
@@ -324,7 +326,7 @@ class LogReplicationTest {
 
         assertThat(wakeAt).isEqualTo(due);
         assertThat(early).isEmpty();
-        assertThat(sentAppend(told, "a")).isEqualTo(Logs.append(3, 3, id(1, 3), List.of(), 1));
+        assertThat(sentAppend(told, "a")).isEqualTo(Logs.append(3, 3, id(1, 3), List.of(), 1, nonce()));
         assertThat(log.wake(due)).isEmpty();
     }
 
@@ -344,7 +346,7 @@ class LogReplicationTest {
         log.receive(peer("a"), new Matched(3, 2, 2), Replication.COMMIT_NOTIFICATION_DELAY_NANOS);
         List<Effect> retried = log.wake(Replication.COMMIT_NOTIFICATION_DELAY_NANOS + T / 2);
 
-        assertThat(news).isEqualTo(Logs.append(3, 3, id(2, 3), List.of(), 2));
+        assertThat(news).isEqualTo(Logs.append(3, 3, id(2, 3), List.of(), 2, nonce()));
         assertThat(sentAppend(retried, "a").commit()).isEqualTo(2);
     }
 
@@ -389,5 +391,14 @@ class LogReplicationTest {
         assertThat(windowsAt(20_000_000)).containsExactly(512L, 1_024L, 2_048L, 4_096L, 4_096L);
         assertThat(windowsAt(T / 5)).containsOnly(512L);
         assertThat(windowsAt(200_000)).containsOnly(512L);
+    }
+
+    private long nonce() {
+        return Logs.sentAppend(first, "a").nonce();
+    }
+
+    /** Otherwise the next wake-up would be the one that stores the commit index. */
+    private static void storeCommit(ReplicatedLog log) {
+        log.written(Logs.one(log.noteCommit(0), Effect.Write.class).sequence(), 0);
     }
 }

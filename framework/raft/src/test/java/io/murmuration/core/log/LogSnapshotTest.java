@@ -219,22 +219,6 @@ class LogSnapshotTest {
     }
 
     @Test
-    void withoutAStoredCommitIndexEntriesAreRetainedOnlyUpToTheHeapLimit() {
-        ReplicatedLog log = leaderThatDropped(3, 600);
-        mismatch(log, "a", EntryId.NONE, 0);
-        log.pulled(peer("a"), 3, 0, 0);
-        commitAll(log);
-        log.compact(held(5, 1), 1);
-
-        assertThat(refusals(log.propose(Logs.GATEWAY, Logs.propose(1, 300, 1), new Moment(1, 1))))
-                .isEmpty();
-        log.flush(1);
-        log.propose(Logs.GATEWAY, Logs.propose(2, 1, 2), new Moment(1, 1));
-
-        assertThat(log.base()).isEqualTo(id(5, 1));
-    }
-
-    @Test
     void keepsTheLogUntilTheFollowerHasCaughtUpWithWhatWasWrittenMeanwhile() {
         ReplicatedLog log = leaderThatDropped(3);
         long sequence = offer(mismatch(log, "a", EntryId.NONE, 0)).sequence();
@@ -458,7 +442,7 @@ class LogSnapshotTest {
                 Logs.GATEWAY_ID,
                 Ballot.NONE,
                 EntryId.NONE,
-                members("a", "b", "l"),
+                Logs.working("a", "b", "l"),
                 entries(1, 1, 1, 1, 1, 1));
         ReplicatedLog log = new ReplicatedLog(peer("l"), new LogSettings(Logs.T, logBytes, 0), read);
         log.machineReady(base);

@@ -91,7 +91,7 @@ class LogTransferTest {
 
         assertThat(given).isInstanceOf(AdminResponse.InProgress.class);
         assertThat(log.members().inForce().orders()).containsExactly(new OrderId(Logs.GATEWAY_ID, 1));
-        assertThat(response(after)).isEqualTo(new AdminResponse.Completed(Logs.working("a", "b", "l")));
+        assertThat(response(after)).isEqualTo(new AdminResponse.Completed(Logs.members("a", "b", "l")));
     }
 
     @Test
@@ -119,7 +119,7 @@ class LogTransferTest {
         List<Effect> effects =
                 log.control(Logs.GATEWAY, new Control(Logs.GATEWAY_ID, 9, request, 10_000, ticket), START);
 
-        assertThat(response(effects)).isEqualTo(new AdminResponse.Completed(Logs.working("a", "b", "l")));
+        assertThat(response(effects)).isEqualTo(new AdminResponse.Completed(Logs.members("a", "b", "l")));
         assertThat(all(effects, Effect.Write.class)).isEmpty();
     }
 
@@ -272,7 +272,7 @@ class LogTransferTest {
         assertThat(((AdminResponse.Declined) response(late)).why())
                 .isEqualTo("a did not take over within the election timeout (500 ms); l remains the leader. Check the"
                         + " target's disk and network, or choose another node.");
-        assertThat(one(late, Effect.Write.class).appended().entries()).hasSize(1);
+        assertThat(all(late, Effect.Write.class).getLast().appended().entries()).hasSize(1);
     }
 
     @Test

@@ -124,11 +124,10 @@ final class MemberProbes {
             votersAre(status.members());
         }
         boolean intact = replies.isIntact() && (replies.machine() != null || isWorking(true));
-        boolean led = intact && status.leader() != null;
+        boolean led = intact && status.leader() != null && status.featureLevel() >= FeatureLevel.FLOOR;
         // A follower hears its leader even if nothing that it sends arrives. Its leader then ends the quiescence.
         boolean confirms = status.replicaRole() == ReplicaRole.FOLLOWER
-                && !replies.contacts().quiescent()
-                && status.featureLevel() >= FeatureLevel.LOGGED_RESULTS;
+                && !replies.contacts().quiescent();
         List<String> known = voters;
         Consumer<Map<String, MemberProbe>> finish = answers -> check.answer()
                 .complete(new ReplicaCheck(

@@ -24,7 +24,6 @@ import io.murmuration.core.log.HoldReason;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.DiskLevel;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
@@ -318,7 +317,6 @@ public final class Explainer {
                 && (machine.managed().emits()
                         || machine.managed().rejectsOnException()
                         || machine.managed().keyLimit().refuses())
-                && machine.managed().featureLevel() >= FeatureLevel.MANAGED_STATE
                 && log != null
                 && log.leading() != null
                 && log.room().queued() > 0;
@@ -579,7 +577,7 @@ public final class Explainer {
         return leading == null
                 ? ""
                 : waitsFor("feature level", leading.holdingBack())
-                        + (leading.compares() ? " The next feature level waits for a comparison of the states." : "")
+                        + (leading.compares() ? " Commands wait for a comparison of the members' states." : "")
                         + waitsFor("machine version", leading.holdingVersionBack());
     }
 

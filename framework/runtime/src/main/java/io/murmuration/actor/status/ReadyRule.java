@@ -98,7 +98,10 @@ public final class ReadyRule {
                 .orElse(null);
         boolean placement = service != null && service.isPlacement(group);
         boolean routes = service != null && !service.blocked() && service.hasShardsElsewhere();
-        boolean relays = check.intact() && check.anotherServes() && (service != null || !check.readsLocally());
+        boolean relays = check.intact()
+                && !awaitsFloor(check.status())
+                && check.anotherServes()
+                && (service != null || !check.readsLocally());
         if (check.serves() || relays) {
             return new Judged(check, Verdict.SERVES, !placement || routes);
         }
@@ -117,10 +120,11 @@ public final class ReadyRule {
         Status status = check.status();
         ReplicaRole role = status.replicaRole();
         boolean replaced = role == ReplicaRole.SUPERSEDED || role == ReplicaRole.DUPLICATE;
-        // A replica that is down would not hear a leader. Below this level, running members may be silent too.
-        boolean listens = role == ReplicaRole.BOOTSTRAPPING
-                || (role.votes() && !isIncompatible(status) && status.featureLevel() >= FeatureLevel.LOGGED_RESULTS);
-        if (replaced || check.voters().isEmpty() || check.anotherServes() || check.hasSilentLeader()) {
+        // A replica that is down would not hear a leader.
+        boolean listens = role == ReplicaRole.BOOTSTRAPPING || (role.votes() && !isIncompatible(status));
+        if (check.intact() && status.leader() != null && awaitsFloor(status)) {
+            return Verdict.SHARED_FAULT;
+        } else if (replaced || check.voters().isEmpty() || check.anotherServes() || check.hasSilentLeader()) {
             return Verdict.OWN_FAULT;
         } else if (check.hasSilentMajority()) {
             return listens ? Verdict.NO_CONTACT : Verdict.OWN_FAULT;
@@ -143,6 +147,11 @@ public final class ReadyRule {
                 && (role.participates()
                         || role == ReplicaRole.BOOTSTRAPPING
                         || (role == ReplicaRole.WAITING && !status.members().contains(status.node())));
+    }
+
+    /** No member accepts commands then, although the others answer probes as if they served. */
+    private static boolean awaitsFloor(Status status) {
+        return status.featureLevel() < FeatureLevel.FLOOR;
     }
 
     private static boolean isIncompatible(Status status) {

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
  * What {@link ReadyRule} needs to know about one replica.
  *
  * @param intact whether it has caught up since its start and has a working state, with or without a leader
- * @param serves whether it is intact and in contact with a leader; only otherwise were the other voters asked
+ * @param serves whether it is intact and in contact with a leader, in a group that accepts work; only otherwise were
+ *     the other voters asked
  * @param voters the voters that it knew last; empty if it has never known them
  * @param answers those of the other voters, by name
  * @param readsLocally whether the application has used a read function or a stream, which cannot be relayed

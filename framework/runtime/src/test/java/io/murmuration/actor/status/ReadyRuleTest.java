@@ -30,19 +30,18 @@ final class ReadyRuleTest {
         "stopped,         , 0, elects down, true",
         "stopped,         , 0, elects,      false",
         "stopped,         , 0, elects elects, false",
-        "follower,        , 7, elects elects, false",
+        "follower,        , 8, elects elects, false",
         "forked,          , 0, elects elects, false",
         "recovering,      , 0, elects elects, false",
         "recovering,      , 0, serves,      false",
         "forked,          , 0, serves,      false",
         "superseded,      , 0, down down,   false",
         "waiting,         , 0, serves,      false",
-        "follower,      n2, 7, serves,      false",
-        "follower,      n2, 7, n2 n2,       true",
-        "follower,      n3, 6, down,        false",
-        "follower,        , 7, serves,      false",
-        "pre-candidate,   , 7, '',          true",
-        "pre-candidate,   , 6, '',          false",
+        "follower,      n2, 8, serves,      false",
+        "follower,      n2, 8, n2 n2,       true",
+        "follower,      n3, 8, down,        false",
+        "follower,        , 8, serves,      false",
+        "pre-candidate,   , 8, '',          true",
         "founding,        , 0, '',          true"
     })
     void aFaultIsIgnoredOnlyBesideAGroupThatServesAndIfNoMemberDoesBetter(
@@ -54,14 +53,23 @@ final class ReadyRuleTest {
     }
 
     @Test
+    void aGroupThatAcceptsNoCommandYetServesOnNoMember() {
+        ReplicaCheck waiting =
+                new ReplicaCheck(status("g", "follower", "n2", 6), true, false, VOTERS, answers("serves"), false);
+
+        assertThat(isReady(waiting)).isFalse();
+        assertThat(isReady(waiting, serving("other", VOTERS))).isTrue();
+    }
+
+    @Test
     void aGroupOfOneDoesNotKeepAnIsolatedNodeReady() {
-        assertThat(isReady(faulty(status("g", "pre-candidate", null, 7), ""), serving("own", List.of("n1"))))
+        assertThat(isReady(faulty(status("g", "pre-candidate", null, 8), ""), serving("own", List.of("n1"))))
                 .isFalse();
     }
 
     @Test
     void aRelayDoesNotHelpCallersThatReadTheLocalState() {
-        Status cut = status("g", "pre-candidate", null, 7);
+        Status cut = status("g", "pre-candidate", null, 8);
 
         assertThat(isReady(new ReplicaCheck(cut, true, false, VOTERS, answers("serves"), false)))
                 .isTrue();
@@ -75,7 +83,7 @@ final class ReadyRuleTest {
 
         assertThat(isReady(faulty(status("s-0", "stopped", null, 0), "down down")))
                 .isTrue();
-        assertThat(isReady(faulty(status("s-0", "pre-candidate", null, 7), ""))).isFalse();
+        assertThat(isReady(faulty(status("s-0", "pre-candidate", null, 8), ""))).isFalse();
     }
 
     @Test
@@ -104,7 +112,7 @@ final class ReadyRuleTest {
     }
 
     private static ReplicaCheck serving(String group, List<String> voters) {
-        return new ReplicaCheck(status(group, "leader", "n1", 7), true, true, voters, Map.of(), false);
+        return new ReplicaCheck(status(group, "leader", "n1", 8), true, true, voters, Map.of(), false);
     }
 
     private static ReplicaCheck faulty(Status status, String answers) {
