@@ -119,7 +119,7 @@ final class StarvedElectionTest {
     }
 
     @Test
-    void aStarvedNodeReportsAStallLaterAndAnnouncesNoPriority() {
+    void aStarvedNodeReportsAStallLaterAndAnnouncesThatItIsUnfit() {
         Rig rig = Rig.following(THREE, 1, EntryId.NONE, new ElectionSettings(T, 7, OptionalInt.empty()));
         rig.election.extendTimeouts(ALLOWANCE);
         for (int timeouts = 1; timeouts <= 44; timeouts++) {
@@ -127,7 +127,7 @@ final class StarvedElectionTest {
             var reply = (ElectionRpc.HeartbeatReply) Rig.said(rig.receives(N2, new ElectionRpc.Heartbeat(1, timeouts)))
                     .get(0);
             assertThat(reply.healthy()).isEqualTo(timeouts < 44);
-            assertThat(reply.priority()).isZero();
+            assertThat(reply.isUnfit()).isTrue();
         }
     }
 }

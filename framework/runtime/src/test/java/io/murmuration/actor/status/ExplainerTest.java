@@ -465,7 +465,8 @@ class ExplainerTest {
     @Test
     void reportsAFullLog() {
         Situation situation = Situation.leading(2_000);
-        situation.proposes(1, 4_000);
+        situation.diskHangs.addAll(List.of("n2", "n3"));
+        situation.proposes(10, 300);
 
         assertThat(situation.sentence(Kind.OVERLOADED))
                 .startsWith("This leader refused commands 0.0 s ago: its log holds ")
