@@ -367,13 +367,13 @@ tests:
             exp_annotations:
               summary: "Members of a group of murmuration have different timing settings."
               description: "Use the same election-timeout and lease-reads on all nodes."
-      - {alertname: MurmurationUpgradePending, eval_time: 30m, exp_alerts: []}
+      - {alertname: MurmurationUpgradePending, eval_time: 4m, exp_alerts: []}
       - alertname: MurmurationUpgradePending
-        eval_time: 31m
+        eval_time: 6m
         exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: upgrade_pending, severity: warning}
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: upgrade_pending, severity: critical}
             exp_annotations:
-              summary: "1 groups on n1 wait for a member to be upgraded."
+              summary: "1 groups on n1 accept no command until their members' entities agree."
               description: "Run murmuration explain on the leader."
 
   - name: A restart does not resolve an alert

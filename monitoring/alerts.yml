@@ -425,10 +425,10 @@ groups:
       - alert: MurmurationUpgradePending
         expr: |
           max_over_time(murmuration_replicas_with_finding{kind="upgrade_pending"}[2m]) > 0
-            and count_over_time((murmuration_replicas_with_finding{kind="upgrade_pending"} > 0)[1h:1m]) > 30
-        labels: {severity: warning}
+            and count_over_time((murmuration_replicas_with_finding{kind="upgrade_pending"} > 0)[15m:15s]) > 20
+        labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} groups on {{ $labels.instance }} wait for a member to be upgraded."
+          summary: "{{ $value }} groups on {{ $labels.instance }} accept no command until their members' entities agree."
           description: "Run murmuration explain on the leader."
 
       - alert: MurmurationFoldThrew

@@ -57,7 +57,7 @@ public record Finding(
          * reports a slow group, but any replica reports what its timers wait for.
          */
         TIMERS_OVERDUE,
-        /** The state machine uses something that the group cannot activate until all members allow it. */
+        /** After an upgrade of Murmuration, the group accepts no command until its members' entities agree. */
         UPGRADE_PENDING,
         /** This node's release cannot read a pending timer, a pending effect, or a retained reply or event. */
         UNREADABLE_VALUES,

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses the queued commands that would be answered too late. A proposal carries no deadline, so the leader asks the
- * Gateways for those once its queue stands. A Gateway of an older release does not answer, and its commands are kept.
- * It lasts for one term. Not thread-safe.
+ * Gateways for those once its queue stands. The commands of a Gateway that does not answer are kept. It lasts for one
+ * term. Not thread-safe.
  */
 final class DeadlineCheck {
     /** So short a queue says little about the load, and is gone as soon as a slow disk or fold recovers. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides for one term whether the group may grow: it may while a quorum of running voters has disk space. A member
- * that announces no level, such as one of an older release, counts as having space. Not thread-safe.
+ * that announces no level counts as having space. Not thread-safe.
  */
 final class DiskQuorum {
 

@@ -139,8 +139,9 @@ final class EqualStatesCheck {
         } else {
             pause(
                     lack(reasons)
-                            + " Fix that or remove the member, and the leader compares again by itself. To activate the level without"
-                            + " these hashes, restart the members with " + Remedy.listing(FoldedEntries.OVERRIDE) + ".",
+                            + " Fix that or remove the member, and the leader compares again by itself. To"
+                            + " activate the level without these hashes, restart the members with "
+                            + Remedy.listing(FoldedEntries.OVERRIDE) + ".",
                     RETRY_TIMEOUTS,
                     now);
         }

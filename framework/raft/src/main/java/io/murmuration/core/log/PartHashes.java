@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Announces type parts as hashes, and compares them. There is one name for each {@linkplain PartNames#placeOf place},
- * such as {@code :1kq3z9 4f2a 9x01|77b2}. It is neither a part nor a fingerprint, so releases up to 0.5.0 ignore it.
+ * such as {@code :1kq3z9 4f2a 9x01|77b2}. It is neither a part nor a fingerprint.
  */
 final class PartHashes {
 
@@ -27,7 +27,7 @@ final class PartHashes {
 
     private PartHashes() {}
 
-    /** The most informative names that fit into a message. Releases up to 0.5.0 compare only unhashed parts. */
+    /** The most informative names that fit into a message. */
     static Set<String> announcementOf(Set<String> types, Set<String> parts) {
         Set<String> plain =
                 parts.stream().filter(part -> !PartNames.isForm(part)).collect(Collectors.toSet());

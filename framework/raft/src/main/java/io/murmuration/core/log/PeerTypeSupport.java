@@ -123,7 +123,7 @@ final class PeerTypeSupport {
         return lacking.getOrDefault(peer, Set.of());
     }
 
-    /** A part says nothing about a member that does not list its type: an older build, or the type was renamed. */
+    /** A part says nothing about a member that does not list its type, which may have been renamed. */
     private static boolean lists(Set<String> names, String name) {
         int separator = name.indexOf(Codec.PART_SEPARATOR);
         return separator < 0 ? !names.isEmpty() : names.contains(name.substring(0, separator + 1));

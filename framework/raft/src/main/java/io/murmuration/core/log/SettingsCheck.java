@@ -23,7 +23,7 @@ final class SettingsCheck {
         this.term = term;
     }
 
-    /** A member has announced its settings. An older build announces none. */
+    /** A member has announced its settings. */
     void announced(Peer peer, Map<String, String> theirs) {
         List<String> differences = new ArrayList<>();
         new TreeMap<>(state.settings().capabilities().sharedSettings()).forEach((key, own) -> {

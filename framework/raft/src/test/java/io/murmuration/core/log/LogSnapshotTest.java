@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.core.model.Ballot;
-import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.InvariantViolation;
@@ -490,14 +489,6 @@ class LogSnapshotTest {
     private static List<Held> offers(List<Effect> effects) {
         return sent(effects, SnapshotOffer.class).stream()
                 .map(SnapshotOffer::snapshot)
-                .toList();
-    }
-
-    private static List<ClientRpc.Refusal> refusals(List<Effect> effects) {
-        return all(effects, Effect.Answer.class).stream()
-                .map(Effect.Answer::message)
-                .filter(ClientRpc.Refused.class::isInstance)
-                .map(refused -> ((ClientRpc.Refused) refused).refusal())
                 .toList();
     }
 

@@ -465,7 +465,7 @@ class ExplainerTest {
     @Test
     void reportsAFullLog() {
         Situation situation = Situation.leading(2_000);
-        situation.diskHangs.addAll(List.of("n2", "n3"));
+        situation.foldHangs = true;
         situation.proposes(10, 300);
 
         assertThat(situation.sentence(Kind.OVERLOADED))
