@@ -1,12 +1,17 @@
 package io.murmuration.benchmarks.rules;
 
+import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.Machine;
+import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Peer;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import java.nio.ByteBuffer;
@@ -39,10 +44,11 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 1)
 public class FoldBenchmark {
     private static final int SLICE = Machine.SLICE_ENTRIES;
-    private static final long SESSION = 1;
+    private static final Peer SELF = new Peer("n1", new UUID(0, 1));
 
     private Machine<Long> machine = machine();
     private long index;
+    private long session;
 
     /** Called by JMH. */
     public FoldBenchmark() {}
@@ -72,6 +78,7 @@ public class FoldBenchmark {
         index = 1;
         var _ = machine.committed(
                 List.of(new Entry(new EntryId(index, 1), 0, new Payload.OpenSession(new UUID(1, 1), "n1"))), true);
+        session = machine.sessions().contents().getFirst().session();
     }
 
     /** {@return the effects, including the replies} */
@@ -85,7 +92,7 @@ public class FoldBenchmark {
             entries.add(new Entry(
                     new EntryId(index, 1),
                     index,
-                    new Payload.Proposed(SESSION, index - 1, Math.max(1, index - SLICE), command)));
+                    new Payload.Proposed(session, index - 1, Math.max(1, index - SLICE), command)));
         }
         List<Effect> effects = machine.committed(entries, true);
         if (machine.applied().index() != index) {
@@ -95,11 +102,11 @@ public class FoldBenchmark {
     }
 
     private static Machine<Long> machine() {
+        StateMachine<Long> counter = StateMachine.startingFrom(0L)
+                .fold(Add.class, (sum, add) -> sum + add.amount())
+                .covering(Add.class);
         return new Machine<>(
-                "rules",
-                StateMachine.startingFrom(0L)
-                        .fold(Add.class, (sum, add) -> sum + add.amount())
-                        .covering(Add.class),
-                new Longs());
+                new Blueprint<>("rules", SELF, counter, new Longs(), MachineSettings.DEFAULT),
+                Members.voting(List.of(SELF)).withFeatureLevel(FeatureLevel.LATEST));
     }
 }

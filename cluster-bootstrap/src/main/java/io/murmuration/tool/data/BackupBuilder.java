@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.BackupInfo;
 import io.murmuration.codec.cbor.SealedTypes;
-import io.murmuration.core.apply.LevelRules;
 import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.rows.ListedOutcome;
 import io.murmuration.core.apply.rows.MovedOutcomes;
@@ -13,6 +12,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Fork;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.table.Row;
@@ -440,7 +440,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
         Partitions rule = Partitions.of(application.machine);
         boolean refuses = application.machine.options().refusesKeys();
         // The first leader may lower the limit of keys before any command has told the replicas its rule.
-        shard.counters = rule.isDeclared() && new LevelRules(shard.start.featureLevel(), false).sharesKeys()
+        shard.counters = rule.isDeclared() && shard.start.featureLevel() >= FeatureLevel.FLOOR
                 ? shard.managed.finish(new RowCounters.OfPartitions(true, rule.separator(), refuses, 0, 0))
                 : shard.managed.finish();
         if (shard.cells != null && source != null && shard.start.featureLevel() >= Item.Shard.LEVEL_DESCRIBED) {

@@ -3,7 +3,7 @@ package io.murmuration.tool.data;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.codec.ValueJson;
-import io.murmuration.core.apply.LevelRules;
+import io.murmuration.core.apply.ReplayRules;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -143,7 +143,7 @@ final class ExportReader {
 
     private static Set<HeldWork> holdOf(ExportLine shard, int level) {
         Set<HeldWork> held = shard.has("meta.hold") ? shard.parsed("meta.hold", HeldWork::parse) : Set.of();
-        if (!held.isEmpty() && !new LevelRules(level, false).storesHold()) {
+        if (!held.isEmpty() && !new ReplayRules(level).storesHold()) {
             throw new BadField(
                     "meta.hold",
                     "Feature level " + level + " cannot store a hold. Remove it, and start the nodes with "
@@ -327,8 +327,7 @@ final class ExportReader {
         }
         Instant dueAt = line.has("meta.dueAt") ? Instant.ofEpochMilli(Math.max(0, line.time("meta.dueAt"))) : null;
         if (dueAt != null
-                && !cut.shards().stream()
-                        .anyMatch(shard -> new LevelRules(shard.featureLevel(), false).timesByClock())) {
+                && !cut.shards().stream().anyMatch(shard -> new ReplayRules(shard.featureLevel()).timesByClock())) {
             throw new BadField("meta.dueAt", "It needs feature level 8. Use meta.dueInMillis instead.");
         }
         return new Item.Timer(

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A change to timers, effects, the feed or an entity that a fold requests through {@link Applied}. It takes effect
- * atomically with the fold's state. A key can be any text from feature level 5 on; below it, see {@link Keys}.
+ * atomically with the fold's state. A key can be any text.
  */
 public sealed interface Action {
     /** {@return the key of the timer, effect or event} */

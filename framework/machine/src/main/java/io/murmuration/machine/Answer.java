@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param reply the reply of an accepted command; null for a {@code Command<Void>}, and for any other outcome
  * @param rejection the value that the receiver has passed to {@link Applied#rejectedWith}, or null
  * @param refused whether the outcome is {@code REJECTED} because the framework has refused the command, for example for
- *     an invalid key. The receiver is then unchanged, and its leader logs the cause. It is false unless the groups of
- *     both entities have feature level 7
+ *     an invalid key. The receiver is then unchanged, and its leader logs the cause.
  * @param <R> the type of the reply
  */
 public record Answer<R>(

@@ -70,7 +70,7 @@ final class AnswerFolds {
         EntityState<E> state = (EntityState<E>) entities;
         Cells cells = (Cells) state.table();
         if (response.status() == Response.Status.ABANDONED) {
-            // Without logged results, a member with an earlier release would keep the request.
+            // Replay depends on it: an entry without a logged result keeps the request.
             boolean forgets = response.endsWait() && cells.rules().keepsWork();
             return Applied.of(forgets ? state.with(Incarnations.forget(cells, response, meta)) : entities);
         }

@@ -122,7 +122,7 @@ public record Applied<S, R>(
      * applied exactly once, as an entry of its own whose {@link Meta#elapsed} is at least {@code delay} later. Its
      * reply is discarded.
      *
-     * @param key identifies the timer within the group; any text from feature level 5 on
+     * @param key identifies the timer within the group; any text
      * @param delay the delay, rounded up to milliseconds; zero or less means as soon as possible
      * @param command a command that has a fold
      * @return a copy of this result with the timer
@@ -137,7 +137,6 @@ public record Applied<S, R>(
      *
      * <p>If such a timer is more than seven days late, the clock may be wrong, so it waits until an operator runs
      * {@code murmuration release}, or a later one of its entity is due. In a plain state, later ones wait with it.
-     * Below feature level 8, the time is stored as a delay.
      *
      * @param key identifies the timer, as for {@link #schedule}
      * @param at the time, rounded up to milliseconds; one that has passed means as soon as possible
@@ -161,8 +160,7 @@ public record Applied<S, R>(
     /**
      * Emits an effect. Once this command is committed, the leader passes it to its handler, at least once.
      *
-     * @param key effects with the same key are first delivered in order, but a duplicate can arrive late; any text from
-     *     feature level 5 on
+     * @param key effects with the same key are first delivered in order, but a duplicate can arrive late; any text
      * @param effect a value of a type that was declared with {@link StateMachine.Builder#emitting}
      * @return a copy of this result with the effect
      */

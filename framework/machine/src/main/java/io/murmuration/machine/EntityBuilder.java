@@ -171,7 +171,7 @@ public final class EntityBuilder<E> {
     /**
      * Gives each partition its own effect keys, so that an effect, sent command, request or answer never waits for one
      * of another partition. The stored key is the partition, the separator twice, and the fold's key: {@code acme//17}.
-     * Handlers, operators and test kits see that key. It takes effect from feature level 7.
+     * Handlers, operators and test kits see that key.
      *
      * @return this builder, which must be that of the first kind, and needs {@link #partitionedAt}
      */

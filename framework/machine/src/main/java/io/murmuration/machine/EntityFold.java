@@ -313,16 +313,12 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
                 && FoldRules.of(rows.table()).keepsWork();
     }
 
-    /** Only a dry run objects, because a release without the fold's choice may have logged the command. */
+    /** Only a dry run warns, so that no replay repeats the warning. */
     private void checkRollBack(EntityRows rows, E before, Applied<E, R> result, C command, String key) {
         if (!rows.hasChanges()
                 || !((Cells) rows.table()).isDryRun()
                 || result.actions().contains(new Action.Delete())) {
             return;
-        }
-        if (rows.onRejection() == OnRejection.KEEP) {
-            throw Refusals.of(
-                    "Rows.keepOnRejection needs feature level 7. Upgrade all members, and let them activate it.");
         }
         if (rows.onRejection() == OnRejection.UNDECIDED
                 && !(result.actions().isEmpty() && rows.table().isUnchanged(before, result.state()))) {

@@ -34,8 +34,8 @@ public interface Index<T, V> {
     }
 
     /**
-     * {@return this index from a machine version on} That is needed only below feature level 7. A group builds it in
-     * the background once it has activated the version, and refuses to read it until it is complete.
+     * {@return this index from a machine version on} A new index does not need that. A group builds it in the
+     * background once it has activated the version, and refuses to read it until it is complete.
      *
      * @param version a new {@linkplain EntityBuilder#version(int) machine version}
      */

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The rule for idempotency keys. Below feature level 5, it also applies to the keys of timers and effects. */
+/** The rule for idempotency keys. */
 public final class Keys {
     /** The maximum length of a key, in characters. */
     public static final int LENGTH_MAX = 256;
@@ -32,10 +32,6 @@ public final class Keys {
     /**
      * Combines spellings into one idempotency key for {@code ask}, to which you may add a prefix or a suffix. A command
      * is a retry if the group retains any of them. Otherwise the group retains the first, and of three also the second.
-     *
-     * <p>Below feature level 6, the caller's node looks for the other spellings with a read, and only the first is
-     * retained. Later commands may then overtake this one, and calls that overlap on different nodes match only if
-     * their first spellings are equal.
      *
      * @param spellings one to three, as from {@link #spellings}
      * @return the key, in which the noncharacter U+FDD0 encloses and separates the spellings
@@ -66,8 +62,8 @@ public final class Keys {
     }
 
     /**
-     * Runs a fold as a group below feature level 5 does: an {@link Action} with an invalid key throws. The fold may
-     * catch that exception, so an old log replays to the same state only under this rule.
+     * Runs a fold as the replay of an entry from below feature level 5 does: an {@link Action} with an invalid key
+     * throws. The fold may catch that exception, so an old log replays to the same state only under this rule.
      *
      * @param fold runs on this thread
      * @param <T> the type of its result

@@ -26,10 +26,10 @@ import java.util.UUID;
  *     jumps ahead can neither expire everything at once nor suspend expiry after it is set back
  * @param group the random id of the group that logged the entry; a restored or recovered group has a new one
  * @param version the machine version that is active at this entry; 0 until one is activated
- * @param stamp the leader's clock in milliseconds, or 0 below feature level 4 and in streams. Sharding tells the
- *     histories of a shard apart by it. In a fold, use {@link #clock()}
+ * @param stamp the leader's clock in milliseconds, or 0 in streams and in entries from below feature level 4. Sharding
+ *     tells the histories of a shard apart by it. In a fold, use {@link #clock()}
  * @param caller the authenticated name under which an HTTP API has sent the command, also in the folds that it calls.
- *     It is empty for timers, sent commands, answers and Java clients, and below feature level 7
+ *     It is empty for timers, sent commands, answers and Java clients, and in entries from below feature level 7
  * @param step 0 in the entry's own fold, and counts from 1 in those that it {@linkplain Rows#call calls}. Each step has
  *     its own ids and random numbers
  */
@@ -106,7 +106,8 @@ public record Meta(
      * {@link #time}, it follows a clock that is set back by more than 10 s, so it recovers from one that was ahead. It
      * waits out a smaller step, such as the difference between two leaders.
      *
-     * @return the same instant on every node and at every replay; in streams and below feature level 4, {@link #time}
+     * @return the same instant on every node and at every replay; in streams and in entries from below feature level 4,
+     *     {@link #time}
      */
     public Instant clock() {
         return stamp == 0 ? time : Instant.ofEpochMilli(stamp);

@@ -32,8 +32,7 @@ public interface Rows {
     <T> RowPage<T> page(RowRange<T> range);
 
     /**
-     * Counts the rows of a range without decoding them. Ten of them count as one row toward the limit of reads. In a
-     * fold, it needs feature level 7.
+     * Counts the rows of a range without decoding them. Ten of them count as one row toward the limit of reads.
      *
      * @param range a range as for {@link #page}, whose page size is ignored
      * @param limit where to stop, from 1; one above {@link RowCount#LIMIT_MAX} becomes that. A range of a table also
@@ -78,7 +77,7 @@ public interface Rows {
      *
      * <p>To go on after a rejection, use {@link #tryCall}. If the fold of a timer, a sent command, an answer or an
      * effect's result reads a rejected answer of this method and still accepts its own command, that command fails and
-     * is kept for a corrected release, from feature level 8.
+     * is kept for a corrected release.
      *
      * @param command a command that was declared with {@link EntityBuilder#calling}, for an entity whose fold is not
      *     running
@@ -112,9 +111,8 @@ public interface Rows {
     <R> R query(Query<R> query);
 
     /**
-     * Keeps all of this fold's changes to rows even if it rejects its command, like its entity and its actions. Below
-     * feature level 7, a command that depends on this is refused. It has no effect in a fold that is called, or has
-     * {@linkplain #call called} a command.
+     * Keeps all of this fold's changes to rows even if it rejects its command, like its entity and its actions. It has
+     * no effect in a fold that is called, or has {@linkplain #call called} a command.
      */
     void keepOnRejection();
 

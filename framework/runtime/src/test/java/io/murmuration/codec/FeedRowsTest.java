@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.Group;
-import io.murmuration.core.apply.LevelRules;
+import io.murmuration.core.apply.ReplayRules;
 import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.feed.FeedOffset;
@@ -80,8 +80,8 @@ final class FeedRowsTest {
         return new Meta(index, 2, Instant.ofEpochMilli(5), Duration.ofMillis(3), new UUID(8, 9), 0, 5);
     }
 
-    private static LevelRules rulesOf(int level) {
-        return new LevelRules(level, false);
+    private static ReplayRules rulesOf(int level) {
+        return new ReplayRules(level);
     }
 
     private FeedQuery.Events after(FeedOffset offset) {

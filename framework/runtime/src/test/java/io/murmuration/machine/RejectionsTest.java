@@ -3,7 +3,6 @@ package io.murmuration.machine;
 import static io.murmuration.machine.ScriptedEntities.NUMBERS;
 import static io.murmuration.machine.ScriptedEntities.VALUE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.core.model.FeatureLevel;
@@ -74,9 +73,8 @@ final class RejectionsTest {
     }
 
     @Test
-    void belowLevelSevenADryRunRefusesToKeepRowsAndAReplayDiscardsThem() {
+    void theReplayOfAnEntryFromBelowLevelSevenKeepsNoRows() {
         group.level = FeatureLevel.CHECKED_REPLAY;
-        assertThatThrownBy(() -> captureThrice(Rows::keepOnRejection)).hasMessageContaining("needs feature level 7");
         group.dryRun = false;
         assertThat(captureThrice(Rows::keepOnRejection)).isEqualTo(3);
     }

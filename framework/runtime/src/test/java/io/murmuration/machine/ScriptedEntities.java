@@ -32,7 +32,7 @@ final class ScriptedEntities {
 
     final List<Meta> metas = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
-    int level = FeatureLevel.LOGGED_RESULTS;
+    int level = FeatureLevel.LATEST;
     boolean dryRun = true;
     int writes;
     Answer<Void> answer;

@@ -99,7 +99,7 @@ final class AvailabilityMutants {
                     .inTest("io.murmuration.testkit.sim.shards.ServiceHealthTest#"
                             + "theLeaderMayNotStopWhileItsFollowersAreCutInOneDirection"),
             Mutant.of("the oldest key of any partition is evicted", "quiet tenant", "a retry pays twice")
-                    .patch("core/apply/leader/KeyAccounts.java", "!state.rules().sharesKeys()", "true")
+                    .patch("core/apply/leader/KeyAccounts.java", "!rule.isDeclared()", "true")
                     .withFaults(SimulatorTrial.TENANCY + "KEYS")
                     .caughtBy(Invariant.QUIET_TENANT));
 

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.core.apply.leader.DiskCheck;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.DiskLevel;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.testkit.replay.Application.Trait;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -17,8 +15,8 @@ final class DiskRefusalsTest {
     private LeaderScript leader;
     private int keys;
 
-    private void lead(int level, Trait... traits) {
-        leader = new LeaderScript(new Application(Set.of(traits)), level, false);
+    private void lead(Trait... traits) {
+        leader = new LeaderScript(new Application(Set.of(traits)), false);
     }
 
     private boolean passes(String key, String program) {
@@ -32,7 +30,7 @@ final class DiskRefusalsTest {
 
     @Test
     void deletionsAlwaysPassWithTheirKeysEventsAndEffects() {
-        lead(FeatureLevel.LATEST, Trait.TABLES, Trait.FEED);
+        lead(Trait.TABLES, Trait.FEED);
         leader.run("a", "add 1, fill text 20, timer t 100000");
         leader.disk = DiskLevel.FULL;
         assertThat(passes("b", "add 1")).isFalse();
@@ -54,7 +52,7 @@ final class DiskRefusalsTest {
 
     @Test
     void overwritesAreRefusedOrWaitWhileTheReserveIsExhausted() {
-        lead(FeatureLevel.LATEST, Trait.ENTITIES);
+        lead(Trait.ENTITIES);
         leader.run("a", "add 1, timer t 100 > add 2");
         leader.disk = DiskLevel.EXHAUSTED;
         leader.run("a", "add 4");
@@ -71,27 +69,25 @@ final class DiskRefusalsTest {
     @Test
     void aRefusedCommandIsLoggedWithoutItsBytesAndItsKeyStaysFree() {
         Programs.Do large = new Programs.Do("a", "add 1, reply " + "x".repeat(2_000));
-        for (int level : List.of(FeatureLevel.PENDING_WORK, FeatureLevel.LATEST)) {
-            lead(level, Trait.ENTITIES);
-            int before = leader.log.entries.size();
-            leader.disk = DiskLevel.FULL;
-            leader.ask(large);
-            leader.runOnce(large, "key");
-            assertThat(leader.log.entries.stream().skip(before))
-                    .filteredOn(entry -> entry.payload() instanceof Payload.Aborted)
-                    .hasSize(2)
-                    .allMatch(entry -> StoredLog.bytesOf(entry).length < 400);
+        lead(Trait.ENTITIES);
+        int before = leader.log.entries.size();
+        leader.disk = DiskLevel.FULL;
+        leader.ask(large);
+        leader.runOnce(large, "key");
+        assertThat(leader.log.entries.stream().skip(before))
+                .filteredOn(entry -> entry.payload() instanceof Payload.Aborted)
+                .hasSize(2)
+                .allMatch(entry -> StoredLog.bytesOf(entry).length < 400);
 
-            leader.disk = DiskLevel.AMPLE;
-            leader.runOnce(large, "key");
-            leader.runOnce(large, "key");
-            assertThat(leader.valueOf("a")).isEqualTo(1);
-        }
+        leader.disk = DiskLevel.AMPLE;
+        leader.runOnce(large, "key");
+        leader.runOnce(large, "key");
+        assertThat(leader.valueOf("a")).isEqualTo(1);
     }
 
     @Test
     void aSlightlySmallerOverwriteIsNoDeletion() {
-        lead(FeatureLevel.LATEST, Trait.TABLES);
+        lead(Trait.TABLES);
         leader.run("a", "fill *500 20");
         leader.disk = DiskLevel.FULL;
         assertThat(passes("a", "fill *490 20")).isTrue();
@@ -102,7 +98,7 @@ final class DiskRefusalsTest {
 
     @Test
     void aPlainStateMayChangeButOnlyAcceptedWorkEnlargesIt() {
-        lead(FeatureLevel.LATEST, Trait.SHARD);
+        lead(Trait.SHARD);
         leader.run("a", "timer t 100 > note later");
         leader.disk = DiskLevel.FULL;
         assertThat(passes("a", "note more")).isFalse();
@@ -113,7 +109,7 @@ final class DiskRefusalsTest {
 
     @Test
     void aMutableStateThatIsUsuallyTooLargeToCopyMayOnlyShrink() {
-        lead(FeatureLevel.LATEST, Trait.MUTABLE, Trait.DEFAULTS);
+        lead(Trait.MUTABLE, Trait.DEFAULTS);
         leader.fillHeap(0);
         leader.run("a", "note *20000");
         leader.elect();
@@ -132,7 +128,7 @@ final class DiskRefusalsTest {
 
     @Test
     void aFullLogKeepsItsRoomForCommandsThatShrinkTheData() {
-        lead(FeatureLevel.LATEST, Trait.MUTABLE);
+        lead(Trait.MUTABLE);
         leader.run("a", "add 1");
         String large = "reply " + "x".repeat(1_000);
         leader.disk = DiskLevel.FULL;
@@ -140,15 +136,5 @@ final class DiskRefusalsTest {
         leader.logFull = true;
         assertThat(passes("a", large)).isFalse();
         assertThat(passes("a", "note -, " + large)).isTrue();
-    }
-
-    @Test
-    void noTimerWaitsAtALevelThatCannotResumeIt() {
-        lead(FeatureLevel.CHECKED_REPLAY, Trait.ENTITIES);
-        leader.run("a", "timer t 100 > add 1, note more");
-        leader.disk = DiskLevel.EXHAUSTED;
-        assertThat(passes("b", "add 1")).isFalse();
-        leader.pass(200);
-        assertThat(leader.valueOf("a")).isEqualTo(1);
     }
 }

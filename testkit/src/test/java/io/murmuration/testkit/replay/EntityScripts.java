@@ -1,9 +1,7 @@
 package io.murmuration.testkit.replay;
 
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
-import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.request.SystemCommand.Kind;
 import io.murmuration.sharding.shard.DeliveryPause;
 import io.murmuration.testkit.replay.Programs.Do;
@@ -42,25 +40,6 @@ final class EntityScripts {
         leader.run("a", "add 1");
         leader.abandonDryRun("add 1000");
         leader.append(new Payload.NoOp());
-        if (!leader.logsResults()) {
-            leader.abandonDryRun("add 1000");
-            leader.overwrite("add 1");
-        }
-        if (leader.level() >= FeatureLevel.BOUNDED_REPLIES) {
-            return;
-        }
-        leader.title("work for an entity that a member cannot read waits for a retry");
-        leader.run("b", "timer t 1, emit stuck > add 1");
-        leader.withhold("b");
-        leader.pass(1);
-        leader.release();
-        leader.withhold();
-        if (leader.logsResults()) {
-            return; // Nothing has waited, because no member reads a result.
-        }
-        leader.intervene(Kind.RETRY_TIMERS, "");
-        leader.intervene(Kind.RETRY_EFFECT, leader.effectId(0));
-        leader.release();
     }
 
     static void tables(LeaderScript leader) {
@@ -86,31 +65,10 @@ final class EntityScripts {
         leader.intervene(Kind.DISCARD_EFFECT, leader.effectId(0));
         leader.intervene(Kind.DISCARD_EFFECT, leader.effectId(0));
         leader.title("a migration that uses rows");
-        leader.activate(leader.level(), 4);
+        leader.activate(4);
         leader.title("a discarded request that cannot be read");
         leader.run("b", "request a > unreadable");
         leader.intervene(Kind.DISCARD_EFFECT, leader.effectId(0));
-    }
-
-    static void maintenance(LeaderScript leader) {
-        leader.title("more entities and rows than one step of a build takes");
-        IntStream.range(0, 65).forEach(at -> leader.run("e" + at, "add " + (at + 1)));
-        leader.run("a", "fill text 260");
-        leader.title("a build that has no memory, and writes in its middle");
-        leader.fillHeap(100);
-        leader.activate(leader.level(), 1);
-        leader.intervene(Kind.DISCARD_TIMER, leader.firstTimer());
-        leader.fillHeap(0);
-        leader.submitLastOfTerm(
-                leader.proposed(new SystemCommand(Kind.RETRY_TIMERS, "").encoded()),
-                new Payload.Tick(),
-                leader.proposed(leader.encoded(new Do("e0", "add 1"))),
-                new Payload.Tick(),
-                new Payload.Tick(),
-                leader.proposed(leader.encoded(new Do("a", "put r0 7, remove r99"))));
-        leader.title("an index is dropped, and the rows of a deleted entity are swept");
-        leader.activate(leader.level(), 3);
-        leader.runTogether("a", "delete", "put r1 1, top");
     }
 
     /** Uses the operations of logged results. */
@@ -122,23 +80,9 @@ final class EntityScripts {
         leader.run("a", "timer u 50", "cancel u", "note *9000", "add 1000", "reply", "delete");
         leader.elect();
         leader.run("a", "send b > add 1");
-        leader.activate(leader.level(), 2);
-        leader.activate(leader.level(), 5);
+        leader.activate(2);
+        leader.activate(5);
         leader.run("a", "add 1");
-    }
-
-    /** Below level 7, a timer builds an index. */
-    static void floorDuringBuild(LeaderScript leader) {
-        leader.run("a", "fill text 260");
-        leader.title("a build that has no memory");
-        leader.fillHeap(100);
-        leader.activate(leader.level(), 1);
-        leader.title("level 8");
-        leader.activate(FeatureLevel.BOUNDED_REPLIES, 1);
-        leader.fillHeap(0);
-        leader.run("a", "remove r99");
-        leader.pass(20_000);
-        leader.run("a", "texts, top");
     }
 
     /** The members announce their releases, and the group then rebuilds the index by itself. */
@@ -187,7 +131,7 @@ final class EntityScripts {
         String own = leader.application.keyIn(0);
         String foreign = leader.application.keyIn(1);
         leader.title("a migration, a command and a result for the other shard");
-        leader.activate(leader.level(), 2);
+        leader.activate(2);
         leader.run(foreign, "add 1");
         leader.run(own, "emit-for " + foreign + " > add 1");
         leader.intervene(Kind.DISCARD_EFFECT, leader.effectId(0));

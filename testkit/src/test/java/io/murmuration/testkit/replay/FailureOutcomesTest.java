@@ -10,7 +10,6 @@ import io.murmuration.core.apply.leader.RefusalOutcome;
 import io.murmuration.core.apply.leader.UnfinishedFolds;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.DiskLevel;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc.StillFolding;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
@@ -54,7 +53,19 @@ final class FailureOutcomesTest {
     static Stream<Arguments> cells() {
         return Stream.of(FailureCause.values())
                 .flatMap(cause -> Stream.of(Origin.values())
-                        .flatMap(origin -> Stream.of(false, true).map(shard -> Arguments.of(cause, origin, shard))));
+                        .flatMap(origin -> Stream.of(false, true)
+                                .filter(shard -> exists(cause, origin, shard))
+                                .map(shard -> Arguments.of(cause, origin, shard))));
+    }
+
+    /** Only a plain state stops. It has no requests, and only its shards send commands. */
+    private static boolean exists(FailureCause cause, Origin origin, boolean sharded) {
+        return cause != FailureCause.UNHANDLED
+                || switch (origin) {
+                    case CALLER, TIMER, EFFECT_RESULT -> true;
+                    case SENT_COMMAND -> sharded;
+                    case REQUEST, ANSWER -> false;
+                };
     }
 
     @ParameterizedTest(name = "{0} from {1}, sharded: {2}")
@@ -64,10 +75,9 @@ final class FailureOutcomesTest {
         RefusalOutcome outcome;
         try {
             provoke(leader, cause, origin);
-            outcome = observed(leader, origin);
-            if (cause == FailureCause.REJECTION_HANDLED && isToldOfRejection(leader, origin)) {
-                outcome = RefusalOutcome.EXEMPT;
-            }
+            outcome = cause == FailureCause.REJECTION_HANDLED && isToldOfRejection(leader, origin)
+                    ? RefusalOutcome.EXEMPT
+                    : observed(leader, origin);
         } catch (FoldFailed stopped) {
             outcome = RefusalOutcome.STOPS;
         }
@@ -115,18 +125,19 @@ final class FailureOutcomesTest {
         if (cause == FailureCause.UNHANDLED || cause == FailureCause.FOLD_FAILED) {
             traits.add(Trait.STRICT);
         }
+        if (cause == FailureCause.UNHANDLED) {
+            traits.remove(Trait.TABLES);
+        }
         Application application = APPLICATIONS.computeIfAbsent(traits, Application::new);
         application.removed = "";
         application.unreadable = Set.of();
         application.refusedAnswers = 0;
         application.upgrade = cause == FailureCause.UPGRADE_PENDING ? new Do("upgraded", "throw") : null;
-        // Only entities have all origins, and they stop only without logged results.
-        LeaderScript leader = new LeaderScript(
-                application,
-                cause == FailureCause.UNHANDLED ? FeatureLevel.CHECKED_REPLAY : FeatureLevel.LATEST,
-                false);
-        // A full heap does not limit a small group, and an empty table needs no index build.
-        leader.run("ballast", "fill *200 20");
+        LeaderScript leader = new LeaderScript(application, false);
+        if (application.hasEntities()) {
+            // A full heap does not limit a small group, and an empty table needs no index build.
+            leader.run("ballast", "fill *200 20");
+        }
         return leader;
     }
 
@@ -239,9 +250,8 @@ final class FailureOutcomesTest {
         }
         if (!pending.timers().isEmpty()) {
             ManagedState.Hold hold = pending.timers().get(0).hold();
-            return hold == null
-                    ? RefusalOutcome.POSTPONED
-                    : hold instanceof ManagedState.Parked ? RefusalOutcome.PARKED : RefusalOutcome.SET_ASIDE;
+            assertThat(hold).as("the hold of a timer that has not fired").isNotNull();
+            return hold instanceof ManagedState.Parked ? RefusalOutcome.PARKED : RefusalOutcome.SET_ASIDE;
         }
         if (pending.effects().stream().anyMatch(effect -> !effect.key().equals("stuck"))) {
             return RefusalOutcome.RETRIED;
@@ -249,7 +259,10 @@ final class FailureOutcomesTest {
         boolean told = origin == Origin.CALLER
                 ? leader.lastReply instanceof Reply.Declined declined && InvalidKeys.isReason(declined.reason())
                 : leader.application.refusedAnswers > 0;
-        return told ? RefusalOutcome.REFUSED : RefusalOutcome.DROPPED;
+        assertThat(told)
+                .as("the sender of a command that is gone has been told")
+                .isTrue();
+        return RefusalOutcome.REFUSED;
     }
 
     private static void end(LeaderScript leader, FailureCause cause) {
@@ -270,7 +283,7 @@ final class FailureOutcomesTest {
             case UNREADABLE_ENTITY -> leader.application.unreadable = Set.of();
             case FOLD_UNFINISHED -> report(leader, StillFolding.ENDED);
             case RELEASES_DIFFER -> leader.voters = VoterTypes.EQUAL;
-            case INDEX_NOT_READY -> leader.activate(FeatureLevel.LATEST, 1);
+            case INDEX_NOT_READY -> leader.activate(1);
             default -> leader.application.removed = instructionFor(cause);
         }
     }

@@ -2,7 +2,6 @@ package io.murmuration.testkit.replay;
 
 import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
@@ -22,19 +21,14 @@ import java.util.stream.Stream;
 final class GroupScripts {
     private GroupScripts() {}
 
-    /** Everything that the level and the application allow. */
     static void all(LeaderScript leader) {
         replies(leader);
         sessions(leader);
-        if (leader.level() >= FeatureLevel.MANAGED_STATE) {
-            keys(leader);
-            timersAndEffects(leader);
-            backlog(leader);
-            versions(leader);
-        }
-        if (leader.level() >= FeatureLevel.PENDING_WORK) {
-            interventions(leader);
-        }
+        keys(leader);
+        timersAndEffects(leader);
+        backlog(leader);
+        versions(leader);
+        interventions(leader);
     }
 
     static void replies(LeaderScript leader) {
@@ -94,10 +88,8 @@ final class GroupScripts {
         leader.submit(leader.proposed(new KeyedCommand("first", 1, leader.encoded(new Do("a", "add 1"))).wrapped()));
         Stream.of("reject-typed", "reject-typed", "throw", "throw")
                 .forEach(program -> leader.runOnce(program, program));
-        if (leader.level() >= FeatureLevel.CHECKED_REPLAY) {
-            leader.runOnce("add 3", "one", "two", "three");
-            leader.runOnce("add 3", "three", "two");
-        }
+        leader.runOnce("add 3", "one", "two", "three");
+        leader.runOnce("add 3", "three", "two");
         leader.title("keys lose their replies, are evicted and expire");
         leader.runOnce("reply *3500", "large");
         leader.runOnce("add 1", "first");
@@ -121,38 +113,6 @@ final class GroupScripts {
         leader.title("the keys of bulk commands retain no replies");
         Stream.of("add 1", "add 1", "reject-typed", "reject-typed")
                 .forEach(program -> leader.runOnce(program, IdempotencyKeys.BULK_PREFIX + program));
-    }
-
-    /** Activates level 8 in one step, while all that the earlier level can store is pending. */
-    static void floor(LeaderScript leader) {
-        int level = leader.level();
-        leader.run("a", "add 1, reply *900");
-        leader.ask(new Echo("a", new TreeSet<>(Set.of("one"))));
-        if (leader.application.has(Application.Trait.TABLES)) {
-            leader.run("b", "put r, request a > add 1", "emit stuck, request-stuck a > add 1");
-        }
-        if (level >= FeatureLevel.MANAGED_STATE) {
-            leader.activate(level, 2);
-            leader.runOnce("add 1", "key");
-            leader.run(
-                    "a", "timer late 9000, timer-at clock 8000, emit stuck-a 2 > meta", "timer full 0 > emit stuck-a");
-            leader.run("b", "publish event", "timer broken 0 > add 1, fail");
-        }
-        if (leader.application.hasEntities() || leader.application.isSharded()) {
-            leader.run("a", "send b > emit stuck-a");
-        }
-        leader.finishInterval();
-        leader.run("b", "add 1");
-        leader.title("level 8");
-        leader.activate(FeatureLevel.BOUNDED_REPLIES, level >= FeatureLevel.MANAGED_STATE ? 2 : 0);
-        leader.runOnce("add 1", "key");
-        leader.run("b", "add 1, publish event, timer-at clock 50 > meta");
-        leader.open(2);
-        leader.activate(FeatureLevel.BOUNDED_REPLIES, 3);
-        leader.release();
-        leader.pass(10_000);
-        leader.intervene(Kind.RETRY_TIMERS, "");
-        leader.release();
     }
 
     static void timersAndEffects(LeaderScript leader) {
@@ -188,8 +148,8 @@ final class GroupScripts {
         leader.release();
         leader.runOnce("add 1, emit stuck", "refused");
         leader.release();
-        if (leader.logsResults()) {
-            return;
+        if (leader.application.hasEntities()) {
+            return; // Each of their commands has a result.
         }
         leader.title("a committed entry is applied although a dry run would refuse it");
         leader.run("a", "emit stuck 2");
@@ -220,7 +180,7 @@ final class GroupScripts {
 
     static void versions(LeaderScript leader) {
         leader.title("machine versions");
-        IntStream.of(1, 2, 0, 2).forEach(version -> leader.activate(leader.level(), version));
+        IntStream.of(1, 2, 0, 2).forEach(version -> leader.activate(version));
         leader.pass(10);
         leader.run("a", "meta");
     }
@@ -256,7 +216,7 @@ final class GroupScripts {
                 "publish *100 40",
                 "publish *5000",
                 "publish four");
-        leader.activate(leader.level(), 3);
+        leader.activate(3);
         leader.title("projections");
         String projection = " totals\n0\n0\nowner/n1\n0\n1\n2\n-1\nALWAYS\n";
         for (String change : List.of("REBUILD", "REPORT", "REPORT", "REBUILD", "FORGET", "MALFORMED", "REPORT")) {
@@ -272,36 +232,5 @@ final class GroupScripts {
         leader.pass(36_000);
         leader.intervene(Kind.PURGE, "");
         leader.run("a", "publish five");
-    }
-
-    /** Activates each higher level while timers, effects and keys are pending. */
-    static void activations(LeaderScript leader) {
-        while (true) {
-            int level = leader.level();
-            leader.title("level " + level);
-            leader.open(level + 2);
-            leader.run("a", "timer late" + level + " 9000, emit stuck" + level + " 2 > meta");
-            leader.ask(new Echo("a", new TreeSet<>(Set.of("one"))));
-            if (level >= FeatureLevel.MANAGED_STATE) {
-                leader.runOnce("add 1", "always");
-                leader.runOnce("add " + level, "reused");
-                leader.run("a", "timer full" + level + " 0 > emit stuck" + level, "publish event");
-                leader.run("a", leader.application.isSharded() ? "send b > meta" : "meta");
-            }
-            if (level == FeatureLevel.PENDING_WORK) {
-                leader.activate(level, 3);
-                leader.runOnce("reply *3700", "evicts");
-                leader.runOnce("add 1", "keeps");
-                // Keeps a fold between the last snapshot and the activation, which otherwise notes no state digest.
-                leader.run("b", "add 1");
-            } else if (level == FeatureLevel.CHECKED_REPLAY) {
-                break;
-            }
-            leader.pass(100);
-            leader.activate(level + 1, level == FeatureLevel.PENDING_WORK ? 3 : 0);
-        }
-        leader.intervene(Kind.RETRY_TIMERS, "");
-        leader.release();
-        leader.pass(10_000);
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SystemCommand.Kind;
@@ -28,10 +27,10 @@ final class HandledRejectionsTest {
     private static final Application GROUP = new Application(Set.of(Trait.TABLES, Trait.CALLS));
     private static final Application SHARD = new Application(Set.of(Trait.TABLES, Trait.CALLS, Trait.SHARD));
 
-    private static LeaderScript leader(boolean sharded, int level) {
+    private static LeaderScript leader(boolean sharded) {
         Application application = sharded ? SHARD : GROUP;
         application.removed = "";
-        return new LeaderScript(application, level, false);
+        return new LeaderScript(application, false);
     }
 
     /** Runs a program on {@code b} as a timer, an effect's result, a sent command and an answer. */
@@ -54,7 +53,7 @@ final class HandledRejectionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void keptWorkIsAppliedOnceAndSentCommandsKeepTheirOrder(boolean sharded) {
-        LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
+        LeaderScript leader = leader(sharded);
         runWithoutCaller(leader, HANDLES);
         leader.run("a", "send b > add 10");
         leader.run("b", "emit q > add 100", "request a > answer > add 1000");
@@ -76,7 +75,7 @@ final class HandledRejectionsTest {
 
     @Test
     void aSecondCopyFromAnotherShardIsADuplicate() {
-        LeaderScript leader = leader(true, FeatureLevel.LATEST);
+        LeaderScript leader = leader(true);
         leader.run("a", "send b > " + HANDLES);
         deployFixAndRetry(leader);
         Payload.Proposed received = leader.log.entries.stream()
@@ -102,7 +101,7 @@ final class HandledRejectionsTest {
 
     private static void assertKept(String program) {
         for (boolean sharded : List.of(false, true)) {
-            LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
+            LeaderScript leader = leader(sharded);
             runWithoutCaller(leader, program);
 
             assertThat(timers(leader))
@@ -116,7 +115,7 @@ final class HandledRejectionsTest {
 
     @Test
     void aCalledFoldThatGoesOnKeepsTheWorkUnlessItsCallWasTried() {
-        LeaderScript leader = leader(false, FeatureLevel.LATEST);
+        LeaderScript leader = leader(false);
         leader.run("b", "timer t 0 > add 1, try b/d > " + HANDLES);
         assertThat(timers(leader)).isEmpty();
         leader.run("b", "timer t 0 > add 1, call-unread b/d > " + HANDLES);
@@ -128,7 +127,7 @@ final class HandledRejectionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void otherRejectionsAreFinal(boolean sharded) {
-        LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
+        LeaderScript leader = leader(sharded);
         runWithoutCaller(leader, "add 1, call-unread b/c > reject");
         runWithoutCaller(leader, "add 1, call b/c, reject > reject");
         runWithoutCaller(leader, "try b/c, add 1, reject > reject");
@@ -145,19 +144,10 @@ final class HandledRejectionsTest {
         assertThat(leader.replica.pending().effects()).isEmpty();
     }
 
-    @Test
-    void belowLevel8NothingIsKept() {
-        LeaderScript leader = leader(true, FeatureLevel.LOGGED_RESULTS);
-        runWithoutCaller(leader, HANDLES);
-
-        assertThat(timers(leader)).isEmpty();
-        assertThat(leader.replica.pending().effects()).isEmpty();
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theSenderOfADiscardedAnswerLearnsThatItsOutcomeIsUnknown(boolean sharded) {
-        LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
+        LeaderScript leader = leader(sharded);
         leader.run("b", "request a > answer > " + HANDLES);
         leader.application.removed = "answer > ";
         leader.intervene(Kind.DISCARD_EFFECT, leader.effectId(0));
@@ -169,7 +159,7 @@ final class HandledRejectionsTest {
     @ParameterizedTest
     @CsvSource({"false, add 0", "false, delete", "true, add 0", "true, delete"})
     void anAnswerThatIsDiscardedTwiceIsNoLongerAwaited(boolean sharded, String meanwhile) {
-        LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
+        LeaderScript leader = leader(sharded);
         leader.run("b", "add 1, request a > answer > throw");
         leader.run("b", meanwhile);
         leader.intervene(Kind.DISCARD_EFFECT, leader.effectId(0));
@@ -187,8 +177,7 @@ final class HandledRejectionsTest {
     void theEndOfAWaitIsAddressedToItsSender() {
         Response<?, ?> unknown = new Request<>(new UUID(0, 1), "", "b", "k", new Programs.Do("a", ""))
                 .answered(Response.Status.UNKNOWN, null);
-        var schema = EntityState.in(leader(false, FeatureLevel.LATEST).replica.state())
-                .schema();
+        var schema = EntityState.in(leader(false).replica.state()).schema();
 
         assertThat(schema.keyOf(unknown.endingWait(Response.Status.ABANDONED))).isEqualTo("b");
         assertThat(schema.keyOf(unknown.endingWait(Response.Status.DISCARDED))).isNull();
@@ -201,7 +190,7 @@ final class HandledRejectionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void pastTheBoundWorkWaitsInTheBacklog(boolean sharded) {
-        LeaderScript leader = leader(sharded, FeatureLevel.LATEST);
+        LeaderScript leader = leader(sharded);
         IntStream.range(0, 20).forEach(each -> leader.run("b", "emit q > " + HANDLES));
         leader.fillHeap(0); // lowers the bound below what is kept
         leader.run("b", "emit q > " + HANDLES); // takes the partition's part of the reserve

@@ -1,13 +1,12 @@
 package io.murmuration.testkit.replay;
 
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand.Kind;
 import io.murmuration.testkit.replay.Programs.Do;
 import io.murmuration.testkit.replay.Programs.Other;
 
-/** Scripts for the features of {@link FeatureLevel#LOGGED_RESULTS}. */
+/** Scripts for work that is set aside, for callers, and for calls between entities. */
 final class KeptWorkScripts {
     private KeptWorkScripts() {}
 
@@ -71,30 +70,16 @@ final class KeptWorkScripts {
         leader.run("a", "fill text 260", "timer t 0 > add 1, texts");
         leader.title("a build that has no memory");
         leader.fillHeap(100);
-        leader.activate(leader.level(), 1);
+        leader.activate(1);
         leader.run("a", "remove r99");
         leader.fillHeap(0);
         leader.pass(20_000);
         leader.title("an index is rebuilt");
         leader.intervene(Kind.REBUILD_INDEX, "items.rank");
         leader.title("an index is dropped, and the rows of a deleted entity are swept");
-        leader.activate(leader.level(), 3);
+        leader.activate(3);
         leader.runTogether("a", "delete", "put r1 1, top");
         leader.pass(20_000);
-    }
-
-    /** Activates the level while timers, effects, keys and events are stored. */
-    static void activation(LeaderScript leader) {
-        leader.runOnce("add 1, publish e, timer t 100, emit stuck > add 1", "key");
-        if (leader.application.has(Application.Trait.TABLES)) {
-            leader.run("b", "put r, request-stuck a > add 1");
-        }
-        leader.title("level 7");
-        leader.activate(FeatureLevel.LOGGED_RESULTS, 0);
-        leader.runOnce("add 1, publish e, timer t 100, emit stuck > add 1", "key");
-        leader.run("b", "add 1, publish e");
-        leader.release();
-        leader.pass(100);
     }
 
     private static void askAs(LeaderScript leader, String caller, Do command) {

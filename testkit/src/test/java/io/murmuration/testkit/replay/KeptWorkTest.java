@@ -3,12 +3,17 @@ package io.murmuration.testkit.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.actor.MachineMessage;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.core.model.storage.NotedResults;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.testkit.replay.Application.Trait;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("cpu")
 final class KeptWorkTest {
     private static LeaderScript leader(Trait... traits) {
-        return new LeaderScript(new Application(Set.of(traits)), FeatureLevel.LATEST, false);
+        return new LeaderScript(new Application(Set.of(traits)), false);
     }
 
     @Test
@@ -206,16 +211,28 @@ final class KeptWorkTest {
         assertThat(leader.valueOf("b")).isEqualTo(20);
     }
 
+    @Test
+    void theReplayOfAnActivationAtLevel6SetsNoUpgradeCommandAside() {
+        Application application = new Application(Set.of(Trait.ENTITIES));
+        application.upgrade = new Programs.Do("b", "send , add 1");
+        DrivenReplica replica = new DrivenReplica(application, SnapshotStore.Storage.HEAP, new ArrayList<>())
+                .start(null, NotedResults.NONE, null);
+        Members members = DrivenReplica.FOUNDED.withFeatureLevel(FeatureLevel.CHECKED_REPLAY);
+
+        replica.commit(new Entry(new EntryId(1, 1), 0, new Payload.MembersSet(members)), false);
+        replica.commit(new Entry(new EntryId(2, 1), 0, new Payload.MembersSet(members.withMachineVersion(1))), false);
+
+        assertThat(application.folds).isOne();
+        assertThat(replica.pending().timers()).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({"ENTITIES, ''", "ENTITIES, b", "SHARD, ''"})
     void anUpgradeCommandWithAnInvalidKeyIsSetAside(Trait trait, String key) {
-        LeaderScript leader = new LeaderScript(
-                new Application(EnumSet.of(Trait.ENTITIES, trait)), FeatureLevel.CHECKED_REPLAY, false);
+        LeaderScript leader = new LeaderScript(new Application(EnumSet.of(Trait.ENTITIES, trait)), false);
         leader.application.upgrade = new Programs.Do(key, "send , add 1");
-        leader.activate(FeatureLevel.CHECKED_REPLAY, 1);
-        assertThat(leader.replica.pending().timers()).as("at a released level").isEmpty();
 
-        leader.activate(FeatureLevel.LOGGED_RESULTS, 2);
+        leader.activate(2);
 
         String why = key.isEmpty() ? InvalidKeys.OF_ENTITY : InvalidKeys.OF_RECEIVER;
         assertThat(leader.replica.pending().timers())
@@ -226,7 +243,7 @@ final class KeptWorkTest {
 
         leader.intervene(SystemCommand.Kind.DISCARD_TIMER, "//version/2");
         leader.application.upgrade = new Programs.Do("b", "add 1");
-        leader.activate(FeatureLevel.LOGGED_RESULTS, 3);
+        leader.activate(3);
         assertThat(leader.replica.pending().timers()).isEmpty();
         assertThat(leader.valueOf("b")).isEqualTo(1);
     }
@@ -311,7 +328,7 @@ final class KeptWorkTest {
         LeaderScript leader = leader(Trait.TABLES);
         leader.run("b", "fill *200 20", "timer t 0 > add 1, texts");
         leader.fillHeap(90);
-        leader.activate(FeatureLevel.LATEST, 1);
+        leader.activate(1);
         leader.pass(20_000);
         leader.run("c", "add 1, put p");
 
@@ -324,7 +341,7 @@ final class KeptWorkTest {
         LeaderScript leader = leader(Trait.TABLES);
         leader.run("b", "fill *200 20", "timer t 0 > add 1, texts");
         leader.fillHeap(100);
-        leader.activate(FeatureLevel.LATEST, 1);
+        leader.activate(1);
         leader.pass(20_000);
         assertThat(leader.valueOf("b")).isZero();
 

@@ -6,7 +6,6 @@ import io.murmuration.Delivery;
 import io.murmuration.Group;
 import io.murmuration.NotAppliedException;
 import io.murmuration.actor.MachineMessage;
-import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.memory.MemoryPool;
 import io.murmuration.actor.memory.MemoryUse;
@@ -17,11 +16,9 @@ import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.DiskShortage;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.VoterTypes;
@@ -85,29 +82,20 @@ final class LeaderScript {
     private long lastIndex;
     private boolean continues;
 
-    LeaderScript(Application application, int level, boolean recordsState) {
+    LeaderScript(Application application, boolean recordsState) {
         this.application = application;
         this.recordsState = recordsState;
         replica = new DrivenReplica(application, SnapshotStore.Storage.HEAP, transcript)
                 .start(null, NotedResults.NONE, effects());
         replica.gateway = this::received;
         elect();
-        activate(level, 0);
+        activate(0);
         open(1);
     }
 
     private EffectRunner effects() {
         Group<?> group = application.group(this::deliver, this::sendToShard);
         return new EffectRunner(group, application.codec, 4_096, Runnable::run);
-    }
-
-    int level() {
-        return members.featureLevel();
-    }
-
-    /** Whether each command needs a dry run, whose result is logged with it. */
-    boolean logsResults() {
-        return application.hasEntities() && level() >= FeatureLevel.LOGGED_RESULTS;
     }
 
     void title(String text) {
@@ -119,8 +107,8 @@ final class LeaderScript {
         append(new Payload.NoOp());
     }
 
-    void activate(int level, int version) {
-        members = members.withFeatureLevel(level).withMachineVersion(version);
+    void activate(int version) {
+        members = members.withFeatureLevel(FeatureLevel.LATEST).withMachineVersion(version);
         append(new Payload.MembersSet(members));
     }
 
@@ -138,8 +126,7 @@ final class LeaderScript {
     }
 
     Encoded encoded(Command<?> command) {
-        Encodings forms = application.codec.encodeForLog(command);
-        return level() == 0 && forms.base() != null ? forms.base() : forms.exact();
+        return application.codec.encodeForLog(command).exact();
     }
 
     Payload proposed(Encoded command) {
@@ -246,23 +233,11 @@ final class LeaderScript {
         neighbors.get(0).set(pool.limit() * percent / 100);
     }
 
-    /** Another member reports that it cannot read these entities, and no others. */
-    void withhold(String... keys) {
-        replica.tell(new Wire(DrivenReplica.GROUP, DrivenReplica.PEER, new MachineRpc.CannotRead(List.of(keys))));
-    }
-
     /** Asks for a dry run whose entry is never logged. */
     void abandonDryRun(String program) {
         Entry entry = entry(0, proposed(encoded(new Do("a", program))));
         replica.tell(new MachineMessage.RunDry(new DryRun(0, List.of(entry), continues)));
         continues = false;
-    }
-
-    /** Logs an entry of the next leader before this one learns that it has lost its term. */
-    void overwrite(String program) {
-        term++;
-        append(proposed(encoded(new Do("a", program))));
-        elect();
     }
 
     /** Logs an entry without a dry run. */
@@ -277,11 +252,7 @@ final class LeaderScript {
         List<Payload> queue = replica.appended;
         Collections.addAll(queue, payloads);
         for (replica.drain(); !queue.isEmpty(); replica.drain()) {
-            if (level() < FeatureLevel.MANAGED_STATE) {
-                commit(entry(0, queue.remove(0)));
-            } else {
-                logBatch(queue);
-            }
+            logBatch(queue);
         }
     }
 
@@ -370,9 +341,7 @@ final class LeaderScript {
     <R> CompletionStage<R> sendToShard(int shard, Command<R> command, Duration timeout) {
         Command<?> any = command;
         if (any instanceof FromEntry<?> from) {
-            Source source = level() < FeatureLevel.LOGGED_RESULTS
-                    ? null
-                    : new Source.Dependency(from.group(), from.index(), Source.Origin.of(from.origin()));
+            Source source = new Source.Dependency(from.group(), from.index(), Source.Origin.of(from.origin()));
             replica.appended.add(proposed(SourcedCommand.wrap(source, encoded(from.command()))));
             return sent.computeIfAbsent(sequence, first -> new CompletableFuture<>())
                     .thenApply(reply -> (R) new FromEntry.Logged<>(DrivenReplica.GROUP, lastIndex, reply));

@@ -12,7 +12,6 @@ import io.murmuration.core.apply.Told;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.storage.NotedResults;
 import io.murmuration.machine.Command;
@@ -35,7 +34,7 @@ final class LoggedResultsTest {
     private final List<String> warnings = new ArrayList<>();
 
     private static LeaderScript lead(Trait... traits) {
-        return new LeaderScript(new Application(Set.of(traits)), FeatureLevel.LATEST, false);
+        return new LeaderScript(new Application(Set.of(traits)), false);
     }
 
     /** Returns the hash that {@code verify} compares. */
@@ -87,7 +86,7 @@ final class LoggedResultsTest {
         leader = lead(Trait.TABLES, Trait.FEED, Trait.SHARD);
         leader.runOnce("add 5, put r 1, put r 2, publish e, timer t 10, emit q, send b, request c > add 1", "key");
         leader.pass(20);
-        leader.activate(FeatureLevel.LATEST, 2);
+        leader.activate(2);
         leader.run("a", "note *9000", "add 1", "fill text 300", "delete");
         int folds = leader.application.folds;
 
@@ -315,7 +314,7 @@ final class LoggedResultsTest {
     void aShardWhoseUpgradeHasFailedStillPausesForABackup() throws ReflectiveOperationException {
         leader = lead(Trait.ENTITIES, Trait.SHARD);
         leader.application.upgrade = new Do("a", "throw");
-        leader.activate(FeatureLevel.LATEST, 1);
+        leader.activate(1);
         var pause = Class.forName("io.murmuration.sharding.shard.Pauses$Pause").getDeclaredConstructors()[0];
         pause.setAccessible(true);
 
@@ -328,7 +327,7 @@ final class LoggedResultsTest {
     @Test
     void aFailedUpgradeIsTriedAgainAndAppliedOnce() {
         leader.application.upgrade = new Do("a", "add 100, throw");
-        leader.activate(FeatureLevel.LATEST, 1);
+        leader.activate(1);
         leader.run("a", "add 1");
         assertThat(Lines.of(leader.lastReply)).contains("machine version 1 has failed", "on purpose");
 

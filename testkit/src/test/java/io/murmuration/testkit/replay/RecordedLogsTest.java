@@ -17,6 +17,7 @@ import io.murmuration.actor.MachineMessage;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.storage.NotedResults;
 import io.murmuration.testkit.replay.Application.Trait;
@@ -44,108 +45,89 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class RecordedLogsTest {
     private static final Map<String, Scenario> SCENARIOS = new TreeMap<>();
 
-    private record Scenario(int level, Set<Trait> traits, List<Consumer<LeaderScript>> scripts) {}
+    /** The applications of the logs that begin at an earlier level. No leader writes those any more. */
+    private static final Map<String, Set<Trait>> ACTIVATIONS = Map.of(
+            "plain", Set.of(FEED),
+            "shard-plain", Set.of(SHARD, FEED),
+            "entities", Set.of(ENTITIES, FEED),
+            "tables", Set.of(TABLES, FEED),
+            "tables-building", Set.of(TABLES, FEED),
+            "shard-tables", Set.of(TABLES, FEED, SHARD));
+
+    /** Its traits also apply to the logs with its name at earlier levels. */
+    private record Scenario(Set<Trait> traits, List<Consumer<LeaderScript>> scripts) {}
 
     static {
-        for (int level = 0; level <= 8; level++) {
-            add("plain", level, Set.of(), List.of(GroupScripts::all));
-        }
-        for (int level = 5; level <= 8; level++) {
-            add(
-                    "entities",
-                    level,
-                    Set.of(ENTITIES),
-                    List.of(
-                            GroupScripts::all,
-                            GroupScripts::parkedTimers,
-                            EntityScripts::entities,
-                            EntityScripts::sentCommands));
-            add(
-                    "shard-entities",
-                    level,
-                    Set.of(ENTITIES, SHARD),
-                    List.of(EntityScripts::entities, EntityScripts::sentCommands, GroupScripts::versions));
-        }
-        for (int level = 3; level <= 4; level++) {
-            add("shard-plain", level, Set.of(SHARD, FEED), List.of(EntityScripts::sentCommands));
-        }
-        add("plain-feed", 6, Set.of(FEED), List.of(GroupScripts::feed));
-        add("plain-mutable", 6, Set.of(MUTABLE), List.of(GroupScripts::timersAndEffects, GroupScripts::backlog));
-        add("entities-mutable", 6, Set.of(ENTITIES, MUTABLE), List.of(GroupScripts::timersAndEffects));
-        add("entities-observed", 6, Set.of(ENTITIES, OBSERVED, REFUSES_KEYS), List.of(GroupScripts::keys));
-        add("tables", 6, Set.of(TABLES, FEED), List.of(GroupScripts::feed, EntityScripts::tables));
-        add("tables-maintenance", 6, Set.of(TABLES, FEED), List.of(EntityScripts::maintenance));
+        addPlainStates();
+        addEntities();
+        addTables();
+    }
+
+    private static void addPlainStates() {
+        add("plain", Set.of(), GroupScripts::all);
+        add("plain-feed", Set.of(FEED), GroupScripts::feed);
+        add("plain-mutable", Set.of(MUTABLE), GroupScripts::timersAndEffects, GroupScripts::backlog);
+        add("plain-kept", Set.of(FEED), KeptWorkScripts::setAside, KeptWorkScripts::callers);
+        add("plain-clock", Set.of(FEED), ClockScripts::holds, ClockScripts::timers, GroupScripts::bulkKeys);
+        add("plain-handlers", Set.of(HANDLERS), OutcomeScripts::notes);
+        add("shard-plain", Set.of(SHARD, FEED), EntityScripts::sentCommands);
+    }
+
+    private static void addEntities() {
         add(
-                "shard-tables",
-                6,
-                Set.of(TABLES, FEED, SHARD),
-                List.of(GroupScripts::timersAndEffects, GroupScripts::feed, EntityScripts::tables));
-        add("two-shards", 6, Set.of(ENTITIES, TWO_SHARDS), List.of(EntityScripts::twoShards));
-        add("plain-from", 0, Set.of(FEED), List.of(GroupScripts::activations));
-        add("shard-plain-from", 3, Set.of(SHARD, FEED), List.of(GroupScripts::activations));
-        add("tables-from", 5, Set.of(TABLES, FEED), List.of(GroupScripts::activations));
-        add("shard-tables-from", 5, Set.of(TABLES, FEED, SHARD), List.of(GroupScripts::activations));
-        addKeptWork(7);
-        add("plain-from", 6, Set.of(FEED), List.of(KeptWorkScripts::activation));
-        add("shard-tables-from", 6, Set.of(TABLES, FEED, SHARD), List.of(KeptWorkScripts::activation));
-        addKeptWork(8);
-        addLevel8();
-    }
-
-    private static void addLevel8() {
-        add("plain-feed", 8, Set.of(FEED), List.of(GroupScripts::feed));
-        add("plain-mutable", 8, Set.of(MUTABLE), List.of(GroupScripts::timersAndEffects, GroupScripts::backlog));
-        add("entities-mutable", 8, Set.of(ENTITIES, MUTABLE), List.of(GroupScripts::timersAndEffects));
-        add("entities-observed", 8, Set.of(ENTITIES, OBSERVED, REFUSES_KEYS), List.of(GroupScripts::keys));
-        add("shard-plain", 8, Set.of(SHARD, FEED), List.of(EntityScripts::sentCommands));
+                "entities",
+                Set.of(ENTITIES),
+                GroupScripts::all,
+                GroupScripts::parkedTimers,
+                EntityScripts::entities,
+                EntityScripts::sentCommands);
+        add("entities-mutable", Set.of(ENTITIES, MUTABLE), GroupScripts::timersAndEffects);
+        add("entities-observed", Set.of(ENTITIES, OBSERVED, REFUSES_KEYS), GroupScripts::keys);
         add(
-                "shard-tables",
-                8,
-                Set.of(TABLES, FEED, SHARD),
-                List.of(GroupScripts::timersAndEffects, GroupScripts::feed, EntityScripts::tables));
-        List<Consumer<LeaderScript>> clock = List.of(ClockScripts::holds, ClockScripts::timers, GroupScripts::bulkKeys);
-        add("plain-clock", 8, Set.of(FEED), clock);
-        add("entities-clock", 8, Set.of(ENTITIES, FEED), clock);
-        add("shard-tables-clock", 8, Set.of(TABLES, FEED, SHARD), clock);
-        add("plain-handlers", 8, Set.of(HANDLERS), List.of(OutcomeScripts::notes));
-        add("entities-handlers", 8, Set.of(ENTITIES, HANDLERS), List.of(OutcomeScripts::notes));
-        add("entities-undo", 8, Set.of(ENTITIES), List.of(OutcomeScripts::undo, OutcomeScripts::expiry));
-        add("shard-tables-undo", 8, Set.of(TABLES, FEED, SHARD), List.of(OutcomeScripts::undo));
-        add("tables-rebuild", 8, Set.of(TABLES, FEED), List.of(EntityScripts::automaticRebuild));
-        add("shard-tables-rebuild", 8, Set.of(TABLES, FEED, SHARD), List.of(EntityScripts::automaticRebuild));
-        List<Consumer<LeaderScript>> partitions =
-                List.of(EntityScripts::keysOfPartitions, EntityScripts::handledRejections);
-        add("partitions", 8, Set.of(TABLES, CALLS), partitions);
-        add("shard-partitions", 8, Set.of(TABLES, CALLS, SHARD, REFUSES_KEYS), partitions);
-        for (int level : List.of(0, 3, 5, 6, 7)) {
-            add("plain-floor", level, Set.of(FEED), List.of(GroupScripts::floor));
-        }
-        add("tables-building-floor", 6, Set.of(TABLES, FEED), List.of(EntityScripts::floorDuringBuild));
-        add("shard-plain-floor", 3, Set.of(SHARD, FEED), List.of(GroupScripts::floor));
-        for (int level = 5; level <= 7; level++) {
-            add("entities-floor", level, Set.of(ENTITIES, FEED), List.of(GroupScripts::floor));
-            add("tables-floor", level, Set.of(TABLES, FEED), List.of(GroupScripts::floor));
-            add("shard-tables-floor", level, Set.of(TABLES, FEED, SHARD), List.of(GroupScripts::floor));
-        }
+                "entities-clock",
+                Set.of(ENTITIES, FEED),
+                ClockScripts::holds,
+                ClockScripts::timers,
+                GroupScripts::bulkKeys);
+        add("entities-handlers", Set.of(ENTITIES, HANDLERS), OutcomeScripts::notes);
+        add("entities-undo", Set.of(ENTITIES), OutcomeScripts::undo, OutcomeScripts::expiry);
+        add(
+                "shard-entities",
+                Set.of(ENTITIES, SHARD),
+                EntityScripts::entities,
+                EntityScripts::sentCommands,
+                GroupScripts::versions);
+        add("two-shards", Set.of(ENTITIES, TWO_SHARDS), EntityScripts::twoShards);
     }
 
-    private static void addKeptWork(int level) {
-        add("results", level, Set.of(TABLES, FEED, STRICT), List.of(EntityScripts::results));
-        add("shard-results", level, Set.of(TABLES, FEED, SHARD, STRICT), List.of(EntityScripts::results));
-        add("tables", level, Set.of(TABLES, FEED), List.of(GroupScripts::feed, EntityScripts::tables));
-        add("tables-maintenance", level, Set.of(TABLES, FEED), List.of(KeptWorkScripts::maintenance));
-        add("two-shards", level, Set.of(ENTITIES, TWO_SHARDS), List.of(EntityScripts::twoShards));
-        add("plain-kept", level, Set.of(FEED), List.of(KeptWorkScripts::setAside, KeptWorkScripts::callers));
-        List<Consumer<LeaderScript>> kept =
-                List.of(KeptWorkScripts::setAside, KeptWorkScripts::callers, KeptWorkScripts::rows);
-        add("tables-kept", level, Set.of(TABLES, FEED), kept);
-        add("shard-tables-kept", level, Set.of(TABLES, FEED, SHARD), kept);
-        add("calls", level, Set.of(TABLES, FEED, CALLS), List.of(KeptWorkScripts::calls));
-        add("shard-calls", level, Set.of(TABLES, FEED, CALLS, SHARD), List.of(KeptWorkScripts::calls));
+    private static void addTables() {
+        Set<Trait> group = Set.of(TABLES, FEED);
+        add("tables", group, GroupScripts::feed, EntityScripts::tables);
+        add("tables-maintenance", group, KeptWorkScripts::maintenance);
+        add("tables-kept", group, KeptWorkScripts::setAside, KeptWorkScripts::callers, KeptWorkScripts::rows);
+        add("tables-rebuild", group, EntityScripts::automaticRebuild);
+        add("results", Set.of(TABLES, FEED, STRICT), EntityScripts::results);
+        add("calls", Set.of(TABLES, FEED, CALLS), KeptWorkScripts::calls);
+        add("partitions", Set.of(TABLES, CALLS), EntityScripts::keysOfPartitions, EntityScripts::handledRejections);
+        Set<Trait> shard = Set.of(TABLES, FEED, SHARD);
+        add("shard-tables", shard, GroupScripts::timersAndEffects, GroupScripts::feed, EntityScripts::tables);
+        add("shard-tables-kept", shard, KeptWorkScripts::setAside, KeptWorkScripts::callers, KeptWorkScripts::rows);
+        add("shard-tables-rebuild", shard, EntityScripts::automaticRebuild);
+        add("shard-tables-clock", shard, ClockScripts::holds, ClockScripts::timers, GroupScripts::bulkKeys);
+        add("shard-tables-undo", shard, OutcomeScripts::undo);
+        add("shard-results", Set.of(TABLES, FEED, SHARD, STRICT), EntityScripts::results);
+        add("shard-calls", Set.of(TABLES, FEED, CALLS, SHARD), KeptWorkScripts::calls);
+        add(
+                "shard-partitions",
+                Set.of(TABLES, CALLS, SHARD, REFUSES_KEYS),
+                EntityScripts::keysOfPartitions,
+                EntityScripts::handledRejections);
     }
 
-    private static void add(String name, int level, Set<Trait> traits, List<Consumer<LeaderScript>> scripts) {
-        SCENARIOS.put(name + "-" + level, new Scenario(level, traits, scripts));
+    @SafeVarargs
+    @SuppressWarnings("varargs") // the list is a copy
+    private static void add(String name, Set<Trait> traits, Consumer<LeaderScript>... scripts) {
+        SCENARIOS.put(name, new Scenario(traits, List.of(scripts)));
     }
 
     static Set<String> scenarios() {
@@ -165,20 +147,25 @@ final class RecordedLogsTest {
                         .map(storage -> Arguments.of(file, storage)));
     }
 
-    /** An entry with a result never has another dry run. */
-    static Stream<Arguments> logsWithoutResults() throws IOException {
-        List<Path> withResults = new ArrayList<>();
+    /** An entry with a result never has another dry run, and one from below the floor has none at all. */
+    static Stream<Arguments> logsWithDryRuns() throws IOException {
+        List<Path> selected = new ArrayList<>();
         for (Path file : logs()) {
-            if (StoredLog.read(file).entries.stream().anyMatch(entry -> entry.payload() instanceof Payload.Evaluated)) {
-                withResults.add(file);
+            StoredLog log = StoredLog.read(file);
+            if (log.floorIndex() > 0
+                    && log.entries.stream().noneMatch(entry -> entry.payload() instanceof Payload.Evaluated)) {
+                selected.add(file);
             }
         }
-        return logsAndStorage().filter(each -> !withResults.contains((Path) each.get()[0]));
+        return logsAndStorage().filter(each -> selected.contains((Path) each.get()[0]));
     }
 
     private static Application applicationOf(Path file) {
+        String name = file.getFileName().toString().replaceFirst("-\\d+\\.bin", "");
         return Application.of(
-                SCENARIOS.get(file.getFileName().toString().replace(".bin", "")).traits());
+                SCENARIOS.containsKey(name)
+                        ? SCENARIOS.get(name).traits()
+                        : ACTIVATIONS.get(name.replaceFirst("-(from|floor)$", "")));
     }
 
     private static Path transcriptOf(Path file) {
@@ -191,10 +178,10 @@ final class RecordedLogsTest {
     @MethodSource("scenarios")
     void aLeaderWritesTheRecordedLog(String name) throws IOException {
         Scenario scenario = SCENARIOS.get(name);
-        LeaderScript leader = new LeaderScript(Application.of(scenario.traits()), scenario.level(), true);
+        LeaderScript leader = new LeaderScript(Application.of(scenario.traits()), true);
         scenario.scripts().forEach(script -> script.accept(leader));
         leader.finish();
-        Recordings.requireNewest(name, leader.transcript, leader.log);
+        Recordings.requireNewest(name + "-" + FeatureLevel.LATEST, leader.transcript, leader.log);
     }
 
     @ParameterizedTest
@@ -235,19 +222,12 @@ final class RecordedLogsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("logsWithoutResults")
+    @MethodSource("logsWithDryRuns")
     void aLeaderReusesDryRunsThatAreAheadOfItsCommits(Path file, Storage storage) throws IOException {
         StoredLog log = StoredLog.read(file);
-        Application application = applicationOf(file);
+        log.dryRuns.clear(0, log.floorIndex());
         DrivenReplica leader = start(file, storage, log.snapshots.get(0));
         Queue<Entry> uncommitted = new ArrayDeque<>();
-        int[] repeated = {0};
-        Runnable commitNext = () -> {
-            int before = application.folds;
-            boolean waits = leader.dryRun == null; // so that the commit may start a dry run
-            commit(leader, uncommitted.remove());
-            repeated[0] += waits ? 0 : application.folds - before;
-        };
         for (Entry entry : log.afterFirstSnapshot()) {
             int index = (int) entry.index();
             if (!log.dryRuns.get(index)) {
@@ -257,20 +237,15 @@ final class RecordedLogsTest {
             leader.dryRun = null;
             leader.tell(new MachineMessage.RunDry(new DryRun(index, List.of(entry), log.dryRuns.get(index - 1))));
             while (leader.dryRun == null) {
-                commitNext.run();
+                commit(leader, uncommitted.remove());
             }
             assertThat(leader.dryRun.replaced().values()).isSubsetOf(List.of(entry.payload()));
             uncommitted.add(entry);
             while (uncommitted.size() > (log.dryRuns.get(index + 1) ? 5 : 0)) {
-                commitNext.run();
+                commit(leader, uncommitted.remove());
             }
         }
         requireResultsAfterFirstSnapshot(file);
-        if (application.has(OBSERVED)) {
-            assertThat(repeated[0]).as("folds for the observer").isPositive();
-        } else if (application.hasEntities()) {
-            assertThat(repeated[0]).as("folds after their dry run").isZero();
-        }
     }
 
     @ParameterizedTest

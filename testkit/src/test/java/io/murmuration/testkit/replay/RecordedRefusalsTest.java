@@ -27,10 +27,10 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
@@ -106,12 +106,6 @@ final class RecordedRefusalsTest {
             new Cause("a large event", ANY, "", "publish *123000"),
             new Cause("an unstorable event", ANY, "", "publish unstorable"),
             new Cause("an unstorable entity", Application::hasEntities, "", "note unstorable"),
-            new Cause(
-                    "an entity that a member cannot read",
-                    Application::hasEntities,
-                    "",
-                    "add 1",
-                    leader -> leader.withhold("b")),
             new Cause("a row", HAS_TABLES, "", "put p"),
             new Cause("a large row", HAS_TABLES, "", "fill *132000"),
             new Cause("an invalid row key", HAS_TABLES, "", "put"),
@@ -122,7 +116,8 @@ final class RecordedRefusalsTest {
                     "emit stuck 4",
                     "put p, emit stuck, publish *123000, send c > *5000",
                     leader -> leader.fillHeap(130)),
-            new Cause("a full queue and a large event", ANY, "emit stuck 4", "emit stuck, publish *123000"));
+            new Cause("a full queue and a large event", ANY, "emit stuck 4", "emit stuck, publish *123000"),
+            new Cause("a reply that is too large to send", ANY, "", "add 1, reply *140000"));
 
     private static final List<Cause> CAUSES_OF_CALLS = List.of(
             new Cause("a called fold that rejects", ANY, "", "add 1, call b/c > reject"),
@@ -136,45 +131,23 @@ final class RecordedRefusalsTest {
 
     static Stream<Arguments> groups() {
         return Stream.of(
-                Arguments.of("plain", 3, Set.of(FEED)),
-                Arguments.of("plain", 6, Set.of(FEED)),
-                Arguments.of("plain-strict", 6, Set.of(FEED, STRICT, REFUSES_KEYS)),
-                Arguments.of("shard-plain", 4, Set.of(SHARD, FEED)),
-                Arguments.of("tables", 5, Set.of(TABLES, FEED)),
-                Arguments.of("tables", 6, Set.of(TABLES, FEED)),
-                Arguments.of("tables-strict", 6, Set.of(TABLES, FEED, STRICT, REFUSES_KEYS)),
-                Arguments.of("shard-tables", 6, Set.of(TABLES, FEED, SHARD)),
-                Arguments.of("plain", 7, Set.of(FEED)),
-                Arguments.of("plain-strict", 7, Set.of(FEED, STRICT, REFUSES_KEYS)),
-                Arguments.of("tables", 7, Set.of(TABLES, FEED)),
-                Arguments.of("tables-strict", 7, Set.of(TABLES, FEED, STRICT, REFUSES_KEYS)),
-                Arguments.of("shard-tables", 7, Set.of(TABLES, FEED, SHARD)),
-                Arguments.of("plain", 8, Set.of(FEED)),
-                Arguments.of("plain-strict", 8, Set.of(FEED, STRICT, REFUSES_KEYS)),
-                Arguments.of("shard-plain", 8, Set.of(SHARD, FEED)),
-                Arguments.of("tables", 8, Set.of(TABLES, FEED)),
-                Arguments.of("tables-strict", 8, Set.of(TABLES, FEED, STRICT, REFUSES_KEYS)),
-                Arguments.of("shard-tables", 8, Set.of(TABLES, FEED, SHARD)));
+                Arguments.of("plain", Set.of(FEED)),
+                Arguments.of("plain-strict", Set.of(FEED, STRICT, REFUSES_KEYS)),
+                Arguments.of("shard-plain", Set.of(SHARD, FEED)),
+                Arguments.of("tables", Set.of(TABLES, FEED)),
+                Arguments.of("tables-strict", Set.of(TABLES, FEED, STRICT, REFUSES_KEYS)),
+                Arguments.of("shard-tables", Set.of(TABLES, FEED, SHARD)));
     }
 
-    @ParameterizedTest(name = "{0} at level {1}")
+    @ParameterizedTest(name = "{0}")
     @MethodSource("groups")
-    void aLeaderRefusesAsRecorded(String name, int level, Set<Trait> traits) throws IOException {
+    void aLeaderRefusesAsRecorded(String name, Set<Trait> traits) throws IOException {
         Application application = Application.of(traits);
         BiConsumer<String, Consumer<LeaderScript>> cell =
-                (title, script) -> run(title, new LeaderScript(application, level, false), script);
-        List<Cause> causes = new ArrayList<>(CAUSES);
-        if (level >= FeatureLevel.BOUNDED_REPLIES) {
-            causes.removeIf(cause -> cause.name().equals("an entity that a member cannot read"));
-            causes.add(new Cause("a reply that is too large to send", ANY, "", "add 1, reply *140000"));
-        }
-        for (Cause cause : causes) {
+                (title, script) -> run(title, new LeaderScript(application, false), script);
+        for (Cause cause : CAUSES) {
             for (Origin origin : ORIGINS) {
-                boolean exists =
-                        level >= FeatureLevel.CHECKED_REPLAY || !origin.prefix().startsWith("request");
-                if (exists
-                        && cause.applies().test(application)
-                        && origin.applies().test(application)) {
+                if (cause.applies().test(application) && origin.applies().test(application)) {
                     cell.accept(cause.name() + ", from " + origin.name(), leader -> provoke(leader, cause, origin));
                 }
             }
@@ -188,8 +161,8 @@ final class RecordedRefusalsTest {
             leader.runOnce("reply done", "key");
         });
         cell.accept("too many bytes of events", leader -> leader.run("b", "publish *120000 35"));
-        cell.accept("a migration that throws", leader -> leader.activate(level, 5));
-        cell.accept("an unknown machine version", leader -> leader.activate(level, 6));
+        cell.accept("a migration that throws", leader -> leader.activate(5));
+        cell.accept("an unknown machine version", leader -> leader.activate(6));
         if (application.hasEntities()) {
             cell.accept(
                     "an unreadable entity",
@@ -206,34 +179,29 @@ final class RecordedRefusalsTest {
             });
         }
         cell.accept("a retry without memory for replies", RecordedRefusalsTest::retryWithoutMemory);
-        Recordings.requireNewest("refusals-" + name + "-" + level, transcript, null);
+        Recordings.requireNewest("refusals-" + name + "-" + FeatureLevel.LATEST, transcript, null);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {7, 8})
-    void aLeaderRefusesCallsAsRecorded(int level) throws IOException {
+    @Test
+    void aLeaderRefusesCallsAsRecorded() throws IOException {
         Application application = Application.of(Set.of(TABLES, FEED, Trait.CALLS));
         for (Cause cause : CAUSES_OF_CALLS) {
             for (Origin origin : ORIGINS) {
                 run(
                         cause.name() + ", from " + origin.name(),
-                        new LeaderScript(application, level, false),
+                        new LeaderScript(application, false),
                         leader -> provoke(leader, cause, origin));
             }
         }
-        if (level == 7) {
-            run("a call at level 6", new LeaderScript(application, 6, false), leader -> leader.run("b", "call b/c"));
-        }
-        Recordings.requireNewest("refusals-calls-" + level, transcript, null);
+        Recordings.requireNewest("refusals-calls-" + FeatureLevel.LATEST, transcript, null);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7, 8})
-    void aLeaderWithoutOptionsRefusesAsRecorded(int level) throws IOException {
+    @Test
+    void aLeaderWithoutOptionsRefusesAsRecorded() throws IOException {
         for (Trait state : List.of(MUTABLE, ENTITIES)) {
             Application application = Application.of(Set.of(Trait.DEFAULTS, state));
             BiConsumer<String, Consumer<LeaderScript>> cell =
-                    (title, script) -> run(state + ": " + title, new LeaderScript(application, level, false), script);
+                    (title, script) -> run(state + ": " + title, new LeaderScript(application, false), script);
             cell.accept(
                     "a value that is no command",
                     leader -> leader.submit(leader.proposed(application.codec.encode("text"))));
@@ -251,7 +219,7 @@ final class RecordedRefusalsTest {
                 leader.runOnce("reply *70000", "large");
             });
         }
-        Recordings.requireNewest("refusals-defaults-" + level, transcript, null);
+        Recordings.requireNewest("refusals-defaults-" + FeatureLevel.LATEST, transcript, null);
     }
 
     private static void retryWithoutMemory(LeaderScript leader) {

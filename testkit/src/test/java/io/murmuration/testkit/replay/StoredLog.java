@@ -3,6 +3,8 @@ package io.murmuration.testkit.replay;
 import io.murmuration.actor.format.RecordSerializer;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.storage.NotedResults;
 import java.io.DataInputStream;
@@ -43,6 +45,16 @@ final class StoredLog {
 
     static byte[] bytesOf(Entry entry) {
         return RECORDS.toBinary(new StoreRecord.EntriesAppended(List.of(entry)));
+    }
+
+    /** The index of the entry that reaches {@link FeatureLevel#FLOOR}, or 0. */
+    int floorIndex() {
+        return entries.stream()
+                .filter(entry -> entry.payload() instanceof Payload.MembersSet(var members)
+                        && members.featureLevel() >= FeatureLevel.FLOOR)
+                .mapToInt(entry -> (int) entry.index())
+                .findFirst()
+                .orElse(0);
     }
 
     Blocks snapshotAt(int index) {

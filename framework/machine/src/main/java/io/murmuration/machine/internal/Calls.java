@@ -231,10 +231,8 @@ public final class Calls {
     }
 
     private void requireAllowed(Object request) {
-        // Below that level, every member folds each command, and its release may have no calls.
-        if (root.rows.meta != null && !FoldRules.of(rows.table()).keepsWork()) {
-            throw Refusals.of("Rows.call and Rows.query need feature level 7 in a fold."
-                    + " Upgrade all members, and let them activate it.");
+        if (root.rows.meta != null) {
+            LegacyFolds.refuse("Rows.call or Rows.query", FoldRules.of(rows.table()));
         }
         if (depth > DEPTH_MAX) {
             throw refusal(

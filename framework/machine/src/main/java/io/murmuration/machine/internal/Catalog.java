@@ -191,7 +191,7 @@ record Catalog(int version, long rows, List<Stored> indices) {
             throw IndexNotReady.refusal(
                     id,
                     "The index " + id + " is not built. That begins when the group activates machine version "
-                            + index.added + " at feature level 6. If that version was active before, add the index in"
+                            + index.added + ". If that version was active before, add the index in"
                             + " a higher one.");
         }
         throw Refusals.of("The index " + id + " is not built. Its rows are older than it, so declare it with addedIn"

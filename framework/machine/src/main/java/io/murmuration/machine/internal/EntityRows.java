@@ -257,10 +257,8 @@ public final class EntityRows implements Rows {
     @Override
     public RowCount count(RowRange<?> range, int limit) {
         return guarded(() -> {
-            // Below that level, every member folds each command, and sizes may differ between them.
-            if (meta != null && !cells().rules().keepsWork()) {
-                throw Refusals.of(
-                        "Rows.count needs feature level 7 in a fold. Upgrade all members, and let them activate it.");
+            if (meta != null) {
+                LegacyFolds.refuse("Rows.count", cells().rules());
             }
             RangeSpec<?> spec = RangeSpec.of(range);
             RowCounter counter = new RowCounter(limit, () -> countRead(0));

@@ -262,7 +262,7 @@ public final class IndexSpec<T, V> implements Index<T, V> {
 
     /** The remedy for an index whose function has changed, given the quoted command that rebuilds it. */
     public static String rebuildAdvice(String command) {
-        return "Finish the rollout, or roll it back. From feature level 8, the group then rebuilds the index if needed."
+        return "Finish the rollout, or roll it back. The group then rebuilds the index if needed."
                 + " If it does not, run " + command + ".";
     }
 

@@ -51,9 +51,9 @@ public record SchemaChange(Step step, String target, String detail) {
         UPGRADE,
         /** Notes why that has failed. */
         UPGRADE_FAILED,
-        /** Replaces the members' {@link ReleaseDigests} with those in the detail. Needs feature level 8. */
+        /** Replaces the members' {@link ReleaseDigests} with those in the detail. */
         ANNOUNCE,
-        /** Discards an index so that it is built again, but once for the digest in the detail. Needs level 8. */
+        /** Discards an index so that it is built again, but once for the digest in the detail. */
         REBUILD
     }
 

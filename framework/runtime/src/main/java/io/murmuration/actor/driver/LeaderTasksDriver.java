@@ -130,10 +130,6 @@ final class LeaderTasksDriver implements LeaderPort {
                 tasks.failing()));
     }
 
-    void cannotRead(Peer member, List<String> keys) {
-        tasks.cannotRead(member, keys, host.nanos());
-    }
-
     void schemaReport(Peer member, MachineRpc.SchemaReport report) {
         tasks.schemaReport(member, report, host.nanos());
     }

@@ -400,10 +400,6 @@ public final class MachineDriver implements Port {
             purges.wanted(wire.from().node(), wanted);
             return List.of();
         }
-        if (wire.body() instanceof MachineRpc.CannotRead report && replica.owns(wire)) {
-            leading.cannotRead(wire.from(), report.keys());
-            return List.of();
-        }
         if (wire.body() instanceof MachineRpc.CheckRelease asked && replica.owns(wire)) {
             scan.answer(wire.from().node(), asked);
             return List.of();

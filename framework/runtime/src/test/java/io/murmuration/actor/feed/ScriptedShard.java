@@ -3,7 +3,7 @@ package io.murmuration.actor.feed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.NotAppliedException;
-import io.murmuration.core.apply.LevelRules;
+import io.murmuration.core.apply.ReplayRules;
 import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.feed.FeedLoader;
@@ -154,8 +154,7 @@ final class ScriptedShard {
         state += letters;
         Meta meta = nextEntry();
         for (byte letter : letters.getBytes(UTF_8)) {
-            feed.publish(
-                    "k".repeat(keyBytes), new Encoded(1, "", new byte[] {letter}), meta, new LevelRules(level, false));
+            feed.publish("k".repeat(keyBytes), new Encoded(1, "", new byte[] {letter}), meta, new ReplayRules(level));
         }
     }
 

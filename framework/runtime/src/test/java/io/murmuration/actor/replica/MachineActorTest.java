@@ -60,7 +60,7 @@ class MachineActorTest {
     private final TestProbe<GatewayMessage> farGateway = KIT.createTestProbe(GatewayMessage.class);
     private final TestProbe<Wire> farMachine = KIT.createTestProbe(Wire.class);
     private ActorRef<MachineMessage> machine =
-            KIT.spawn(MachineActor.create(context(), new Machine<>("till", Till.machine(), new TestCodec()), null, ""));
+            KIT.spawn(MachineActor.create(context(), Till.fresh(Till.machine(), new TestCodec()), null, ""));
 
     @AfterEach
     void stop() {
@@ -169,18 +169,18 @@ class MachineActorTest {
         commit(1, Till.open(GATEWAY_ID, "n1"), Till.open(FAR_GATEWAY_ID, "n2"));
         commit(3, Till.proposed(1, 1, 1, new Till.Pay("a")), Till.proposed(2, 1, 1, new Till.Pay("b")));
 
-        gateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(GATEWAY_ID, 1)));
-        farGateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(FAR_GATEWAY_ID, 2)));
+        gateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(GATEWAY_ID, Till.session(1))));
+        farGateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(FAR_GATEWAY_ID, Till.session(2))));
         gateway.expectMessage(new Wire(GROUP, SELF, outcome(GATEWAY_ID, 1, 3, 0)));
         farGateway.expectMessage(new Wire(GROUP, SELF, outcome(FAR_GATEWAY_ID, 2, 4, 1)));
         assertApplied(log.receiveMessage(), 2);
         assertApplied(log.receiveMessage(), 4);
     }
 
-    private static ClientRpc.Outcomes outcome(UUID gatewayId, long session, long index, int reply) {
+    private static ClientRpc.Outcomes outcome(UUID gatewayId, long openedAt, long index, int reply) {
         return new ClientRpc.Outcomes(
                 gatewayId,
-                session,
+                Till.session(openedAt),
                 List.of(new ClientRpc.Outcome(1, index, new ClientRpc.Reply.Replied(Till.encoded(reply)))));
     }
 
@@ -241,7 +241,7 @@ class MachineActorTest {
                 });
 
         watcher.expectTerminated(machine);
-        gateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(GATEWAY_ID, 1)));
+        gateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(GATEWAY_ID, Till.session(1))));
         assertApplied(log.receiveMessage(), 1);
     }
 

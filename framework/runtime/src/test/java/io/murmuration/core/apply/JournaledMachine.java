@@ -72,14 +72,14 @@ final class JournaledMachine {
 
     /** Entry 2, entries 3 and 4, and entry 5 are ranges. */
     static JournaledMachine history(Codecs codecs, StateMachine<?> release) {
-        return history(codecs, release, FeatureLevel.CHECKED_REPLAY);
-    }
-
-    static JournaledMachine history(Codecs codecs, StateMachine<?> release, int featureLevel) {
-        return new JournaledMachine(codecs, release, featureLevel)
+        return new JournaledMachine(codecs, release)
                 .ask(new Pay(10))
                 .ask(new Pay(15), new Pay(30))
                 .ask(new Pay(5));
+    }
+
+    JournaledMachine(Codecs codecs, StateMachine<?> release) {
+        this(codecs, release, FeatureLevel.LATEST);
     }
 
     JournaledMachine(Codecs codecs, StateMachine<?> release, int featureLevel) {

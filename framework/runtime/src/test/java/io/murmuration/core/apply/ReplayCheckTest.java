@@ -26,7 +26,6 @@ import io.murmuration.core.apply.Payments.Pay;
 import io.murmuration.core.apply.Payments.Queued;
 import io.murmuration.core.apply.Payments.Receipt;
 import io.murmuration.core.apply.Payments.Refusal;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.hash.Digest;
@@ -173,8 +172,7 @@ class ReplayCheckTest {
     }
 
     private static JournaledMachine described(StateMachine<?> release) {
-        return JournaledMachine.history(codecs(system), release, FeatureLevel.LOGGED_RESULTS)
-                .noteState();
+        return JournaledMachine.history(codecs(system), release).noteState();
     }
 
     enum Tier {
@@ -252,12 +250,12 @@ class ReplayCheckTest {
     void anEditedMigrationStopsAPlainStateThatHasFoldedNothingSinceItsSnapshot() {
         ActorSystem<Void> migrated = RELEASES.system(ReplayCheckTest.class, "", "\"" + ACCOUNT + "\" = \"~ToCents\"");
         StateMachine<Account> release = plain(PAYING);
-        JournaledMachine node = new JournaledMachine(codecs(system), release, FeatureLevel.LATEST);
-        LongFunction<Image<?>> snapshotWith = balance -> new JournaledMachine(
-                        codecs(system), plain(new Account(balance), PAYING), FeatureLevel.LATEST)
-                .machine
-                .appliedState()
-                .image();
+        JournaledMachine node = new JournaledMachine(codecs(system), release);
+        LongFunction<Image<?>> snapshotWith =
+                balance -> new JournaledMachine(codecs(system), plain(new Account(balance), PAYING))
+                        .machine
+                        .appliedState()
+                        .image();
 
         node.snapshot = snapshotWith.apply(100);
         node.restart(release).apply(new Payload.NoOp());

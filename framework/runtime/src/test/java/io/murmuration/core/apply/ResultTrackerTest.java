@@ -75,9 +75,7 @@ class ResultTrackerTest {
     @Test
     void theFixOfAFoldThatThrewRaisesNoAlarm() {
         JournaledMachine node = new JournaledMachine(
-                CODECS,
-                plain((account, pay, meta) -> PAYING.apply(pay.amount() > 20 ? null : account, pay, meta)),
-                FeatureLevel.CHECKED_REPLAY);
+                CODECS, plain((account, pay, meta) -> PAYING.apply(pay.amount() > 20 ? null : account, pay, meta)));
         node.ask(new Pay(10), new Pay(30));
         assertThat(node.machine.applied().index()).isEqualTo(2);
 

@@ -4,7 +4,6 @@ import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
-import io.murmuration.machine.Action;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.PendingUpgrade;
@@ -24,8 +23,8 @@ final class Activation {
     static void apply(AppliedState<?> state, PreparedEntry next, Members members) {
         Blueprint<?> blueprint = state.blueprint();
         ManagedTables managed = state.managed();
-        LevelRules rules = state.rules().at(members.featureLevel());
-        if (rules.storesSchema() && state.schema() != null && blueprint.stored() && !rules.standalone()) {
+        ReplayRules rules = new ReplayRules(members.featureLevel());
+        if (rules.storesSchema() && state.schema() != null && blueprint.stored()) {
             applyWithoutFold(state, next, members);
             return;
         }
@@ -87,7 +86,7 @@ final class Activation {
 
     /** Every shard of a service gets the migration, but only one has its entity. */
     private static @Nullable Change migration(
-            AppliedState<?> state, PreparedEntry next, Encoded upgrade, LevelRules rules) {
+            AppliedState<?> state, PreparedEntry next, Encoded upgrade, ReplayRules rules) {
         try {
             Change change =
                     state.evaluator().evaluate(next, upgrade, state.foldRules().withoutRows());
@@ -109,9 +108,8 @@ final class Activation {
     }
 
     /** The leader sets such a migration aside, and reports it. */
-    private static boolean needsAdmission(Change change, LevelRules rules) {
+    private static boolean needsAdmission(Change change, ReplayRules rules) {
         return (rules.keepsWork() && InvalidKeys.isRefusal(change.fold().result()))
-                || (!rules.allowsEvents()
-                        && change.actions().stream().anyMatch(each -> each.action() instanceof Action.Publish));
+                || LegacyEntries.publishesTooEarly(change, rules);
     }
 }

@@ -16,7 +16,6 @@ import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
-import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.table.TableFailed;
@@ -61,7 +60,7 @@ public final class AppliedState<S> {
     private EntryId applied = EntryId.NONE;
     private LogTime time = LogTime.START;
     private Members members;
-    private LevelRules rules;
+    private ReplayRules rules;
     private FoldRules foldRules = FoldRules.LATEST;
     private Sessions sessions;
     private ManagedTables managed = new ManagedTables(ManagedState.EMPTY, rows);
@@ -179,7 +178,7 @@ public final class AppliedState<S> {
     }
 
     void begin(long index, LogTime now) {
-        sessions.forgetBySize(rules.forgetsSessionsBySize());
+        sessions.forgetBySize(!rules.evictsRepliesLocally());
         sessions.at(now);
         rows.begin(index);
         managed.keys.at(now.elapsedMillis());
@@ -234,7 +233,7 @@ public final class AppliedState<S> {
             OutcomeEntries.end(managed, next);
             managed.endLateRelease(next.time().clockMillis());
         }
-        if (feed != null && schema != null && rules.storesDigests()) {
+        if (feed != null && schema != null && rules.storesFacts()) {
             // No rollback would bring the events back.
             feed.retainAlsoFor(schema.hasOtherFacts() ? schema.describedFeed() : null);
         }
@@ -249,9 +248,9 @@ public final class AppliedState<S> {
 
     void configure(Members next) {
         members = next;
-        rules = new LevelRules(next.featureLevel(), blueprint.isAlone());
+        rules = new ReplayRules(next.featureLevel());
         if (schema != null) {
-            schema.storesFacts(rules.storesDigests());
+            schema.storesFacts(rules.storesFacts());
         }
         refreshRules();
     }
@@ -486,7 +485,7 @@ public final class AppliedState<S> {
         return rows;
     }
 
-    public LevelRules rules() {
+    public ReplayRules rules() {
         return rules;
     }
 
@@ -521,9 +520,5 @@ public final class AppliedState<S> {
 
     public KeptChanges kept() {
         return kept;
-    }
-
-    boolean isRetry(KeyedCommand keyed, ManagedState.Key used) {
-        return applier.keys().isRetry(keyed, used);
     }
 }

@@ -25,7 +25,6 @@ public record Blueprint<S>(
         long shape,
         UUID id,
         boolean stored) {
-    private static final Peer NO_PEER = new Peer("", new UUID(0, 0));
 
     /** Checks that there is a shape. */
     public Blueprint {
@@ -79,15 +78,6 @@ public record Blueprint<S>(
     public Blueprint<S> forDryRuns() {
         return new Blueprint<>(
                 group, self, machine.spi().unobserved(), codec, settings.withWatchBytes(0), shape, id, false);
-    }
-
-    /** A standalone Machine for tools and tests. It belongs to no group, so its outcomes are never compared. */
-    static <S> Blueprint<S> alone(String group, StateMachine<S> machine, Codec codec) {
-        return new Blueprint<>(group, NO_PEER, machine, codec, MachineSettings.DEFAULT);
-    }
-
-    boolean isAlone() {
-        return self.equals(NO_PEER);
     }
 
     /** Whether the replicas of a machine have a table of rows. */

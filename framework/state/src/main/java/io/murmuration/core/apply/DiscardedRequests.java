@@ -35,7 +35,7 @@ public final class DiscardedRequests {
     }
 
     /** The command to fold for any timer. */
-    static Encoded commandOf(ManagedState.Timer timer, Codec codec, LevelRules rules) {
+    static Encoded commandOf(ManagedState.Timer timer, Codec codec, ReplayRules rules) {
         if (!timer.key().startsWith(TIMER_PREFIX)
                 || !RequestOrAnswer.isNamedIn(timer.command().manifest())) {
             return timer.command();

@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  * out the decisions that the leader has logged. Not thread-safe; on the hot path.
  */
 public final class EntryApplier {
-    /** How long a timer waits for the backlog below feature level 5. Replay depends on it: never change it. */
-    static final long POSTPONE_MILLIS = 5_000;
-
     private final AppliedState<?> state;
     private final OutcomeChain chain;
     private final EntryCounts counts;
@@ -37,10 +34,6 @@ public final class EntryApplier {
         this.chain = state.outcomes();
         this.counts = state.counts();
         this.keys = new KeyedOutcomes(state, contents);
-    }
-
-    KeyedOutcomes keys() {
-        return keys;
     }
 
     /**
@@ -178,7 +171,7 @@ public final class EntryApplier {
         } else if (timer != null) {
             managed.timers.cancel(timer.key());
             if (aborted != null && aborted.cause() == Cause.BACKLOG_FULL) {
-                managed.timers.schedule(timer.key(), next.time().elapsedMillis() + POSTPONE_MILLIS, timer.command());
+                LegacyEntries.postpone(timer, managed, next.time());
             }
         }
         chain.add(next, timer == null && hold == null ? Kind.NO_OP : Kind.ABORTED, 0);

@@ -15,7 +15,7 @@ public final class EntryCounts {
     private long exceptions;
     private long dropped;
 
-    void add(PreparedEntry next, boolean folded, LevelRules rules) {
+    void add(PreparedEntry next, boolean folded, ReplayRules rules) {
         Payload payload = next.payload();
         Reply.Aborted aborted = next.aborted();
         if (aborted != null && aborted.cause() == Reply.Aborted.Cause.FOLD_THREW) {

@@ -106,7 +106,7 @@ public final class Evaluator<S> {
         Meta meta = metaOf(next);
         Command<?> command = decode(encoded, meta);
         monitor.folds(next, command, dryRuns);
-        boolean unattended = dryRuns && hasCalls && state.rules().keepsHandledWork() && next.isUnattended(command);
+        boolean unattended = dryRuns && hasCalls && next.isUnattended(command);
         Applied<S, ?> result =
                 fold(command, meta, unattended ? rules.withoutReceiver() : rules, dryRuns || state.logsResults());
         // A logged result is the same on all replicas, so they compare no digests of its values.
@@ -164,7 +164,7 @@ public final class Evaluator<S> {
         // Its own rules keep the replica's caches from learning of changes that never happen.
         RowTable table = Objects.requireNonNull(RowTable.of(shared))
                 .under(state.foldRules().onReplica(state.foldRules().mismatched()))
-                .guardedBy(new RowTable.Guard(key -> {}, relation -> {}, warning -> {}));
+                .guardedBy(new RowTable.Guard(relation -> {}, warning -> {}));
         try {
             S before = table.placedIn(hasMutableWrappers(shared) ? withCopiedWrappers(shared) : shared);
             Applied<S, ?> result = machine.spi().unobserved().apply(before, command, meta);

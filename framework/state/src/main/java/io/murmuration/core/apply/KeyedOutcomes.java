@@ -47,10 +47,11 @@ final class KeyedOutcomes {
         state.outcomes().add(next, remembered ? OutcomeChain.Kind.REMEMBERED : OutcomeChain.Kind.ABORTED, 0);
         return retried != null
                 ? new Outcome(sequence, retried.index(), retried.reply())
-                : new Outcome(
-                        sequence,
-                        next.index(),
-                        ReplyLimits.keyReused(used.index(), state.rules().level()));
+                : new Outcome(sequence, next.index(), keyReused(used.index()));
+    }
+
+    private Reply.Aborted keyReused(long index) {
+        return state.rules().evictsRepliesLocally() ? ReplyLimits.keyReused(index) : LegacyEntries.keyReused(index);
     }
 
     /** The latest use expires last, so the earlier ones decide only what a retry is told. */
@@ -62,7 +63,7 @@ final class KeyedOutcomes {
         return use;
     }
 
-    boolean isRetry(KeyedCommand keyed, ManagedState.Key used) {
+    private boolean isRetry(KeyedCommand keyed, ManagedState.Key used) {
         return used.fingerprint() == keyed.fingerprint()
                 || (used.contents() != 0 && used.contents() == contents(keyed));
     }

@@ -3,7 +3,6 @@ package io.murmuration.core.apply;
 import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.TableMemory;
-import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.InvariantViolation;
@@ -14,7 +13,6 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.table.TableFailed;
-import io.murmuration.machine.StateMachine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -77,17 +75,6 @@ public final class Machine<S> {
     private final PendingReads reads;
 
     private record Pending(Entry entry, boolean answering) {}
-
-    /**
-     * A standalone machine in its initial state, at index 0. Its outcomes are never compared with another's.
-     *
-     * @param group the group's name, for errors
-     * @param machine initial state and folds
-     * @param codec decodes commands and encodes replies
-     */
-    public Machine(String group, StateMachine<S> machine, Codec codec) {
-        this(Blueprint.alone(group, machine, codec), Members.NONE);
-    }
 
     /**
      * A machine in its initial state, at index 0.

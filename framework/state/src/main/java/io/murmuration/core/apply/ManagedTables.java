@@ -171,7 +171,7 @@ public final class ManagedTables {
      * timer that has scheduled it, as without an outage. It waits if it is implausibly late while the clock is in
      * doubt.
      */
-    List<Action> timed(List<Action> actions, PreparedEntry entry, LevelRules rules) {
+    List<Action> timed(List<Action> actions, PreparedEntry entry, ReplayRules rules) {
         LogTime now = entry.time();
         ManagedState.Timer fired = entry.timer();
         long reached = fired != null && fired.isOnClock() ? fired.dueMillis() : now.clockMillis();
@@ -272,7 +272,7 @@ public final class ManagedTables {
     }
 
     /** Performs the actions of the entry that was just added to the chain. */
-    void perform(List<Prepared> actions, Meta meta, OutcomeChain chain, LevelRules rules, @Nullable FeedRows feed) {
+    void perform(List<Prepared> actions, Meta meta, OutcomeChain chain, ReplayRules rules, @Nullable FeedRows feed) {
         int emitted = 0;
         Meta emitting = meta;
         for (int at = 0; at < actions.size(); at++) {

@@ -93,7 +93,7 @@ public final class ResultTracker {
         }
     }
 
-    /** What {@link #folded} would add for a fold of a dry run, which has this state's feature level. */
+    /** What {@link #folded} would add for a fold of a dry run. */
     @Nullable
     ResultSums sumsOf(Change change) {
         if (!isActive()) {
@@ -162,8 +162,7 @@ public final class ResultTracker {
     }
 
     private ResultsNoted withParts(ResultsNoted range) {
-        if (!state.rules().describesDigests()
-                || described.containsAll(range.values().keySet())) {
+        if (described.containsAll(range.values().keySet())) {
             return range;
         }
         Map<Long, List<Long>> parts = new HashMap<>();
@@ -179,7 +178,7 @@ public final class ResultTracker {
     /** Returns a result of {@link #hashState} as the journal stores it. */
     public StateNoted described(StateNoted hash) {
         List<Long> parts = Objects.requireNonNull(digests.ofState()).parts();
-        return state.rules().describesDigests() ? new StateNoted(hash.index(), hash.shape(), hash.hash(), parts) : hash;
+        return new StateNoted(hash.index(), hash.shape(), hash.hash(), parts);
     }
 
     /** A fingerprint that is equal on the members whose hashes of the state are comparable, or 0 if it has none. */
@@ -211,7 +210,6 @@ public final class ResultTracker {
         return restoredAt != NONE
                 && index <= restoredAt
                 && state.applied().index() > restoredAt
-                && state.rules().storesDigests()
                 && form != null
                 && form.isMigrated();
     }

@@ -19,9 +19,8 @@ final class ClockTimersTest {
     private static final long HOUR = 3_600_000;
     private static final long DAY = 24 * HOUR;
 
-    private final Scripted group = new Scripted(
-                    builder -> builder.limitingEffects(20, 1 << 20).rejectingOnException())
-            .atLevel(FeatureLevel.BOUNDED_REPLIES);
+    private final Scripted group =
+            new Scripted(builder -> builder.limitingEffects(20, 1 << 20).rejectingOnException());
     private final ScriptedLeader leader = new ScriptedLeader(group);
 
     private static Action at(long sinceStart, String name) {
@@ -256,8 +255,8 @@ final class ClockTimersTest {
     }
 
     @Test
-    void anEarlierLevelStoresItAsADelay() {
-        Scripted old = new Scripted().atLevel(FeatureLevel.LOGGED_RESULTS);
+    void anEntryOfAnEarlierLevelStoresItAsADelay() {
+        Scripted old = Scripted.replaying(FeatureLevel.LOGGED_RESULTS);
         old.apply(old.proposed("set", at(HOUR, "a")));
 
         assertThat(old.machine.managed().timers())

@@ -57,7 +57,7 @@ class ExactlyOncePropertyTest {
         List<List<Payload>> queues = new ArrayList<>();
         Map<String, Long> proposed = new HashMap<>();
         for (int gateway = 1; gateway <= gateways; gateway++) {
-            log.add(entry(log.size() + 1, Till.open(new UUID(0, gateway), "n" + gateway)));
+            log.add(entry(log.size() + 1, Till.open(new UUID(gateway, gateway), "n" + gateway)));
             queues.add(copiesOf(gateway, gateway, random));
         }
         List<Integer> turns = new ArrayList<>();
@@ -68,7 +68,7 @@ class ExactlyOncePropertyTest {
         int[] at = new int[gateways];
         for (int gateway : turns) {
             if (random.nextInt(8) == 0) {
-                log.add(entry(log.size() + 1, Till.open(new UUID(0, gateway + 1), "n" + (gateway + 1))));
+                log.add(entry(log.size() + 1, Till.open(new UUID(gateway + 1, gateway + 1), "n" + (gateway + 1))));
             }
             Payload.Proposed next = (Payload.Proposed) queues.get(gateway).get(at[gateway]++);
             log.add(entry(log.size() + 1, next));
@@ -146,7 +146,8 @@ class ExactlyOncePropertyTest {
             for (long index = 1; index <= 400; index++) {
                 if (index <= 2 || random.nextInt(15) == 0) {
                     opened.add(0, index);
-                    log.add(entry(index, Till.open(new UUID(0, random.nextInt(4)), "n")));
+                    int gateway = random.nextInt(4);
+                    log.add(entry(index, Till.open(new UUID(gateway, gateway), "n")));
                     continue;
                 }
                 long session = opened.get(random.nextInt(Math.min(5, opened.size())));

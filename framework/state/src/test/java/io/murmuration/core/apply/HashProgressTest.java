@@ -6,7 +6,6 @@ import io.murmuration.core.client.HashCollector;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.MachineRpc.HashWanted;
-import io.murmuration.core.model.Members;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
@@ -69,7 +68,9 @@ class HashProgressTest {
             state = state.with(state.table().slot("key" + n).with(n, 0));
         }
         machine = new Machine<>(
-                Blueprint.alone("counters", counters, new Immutables()), Members.voting(List.of(Till.SELF)), state);
+                new Blueprint<>("counters", Till.SELF, counters, new Immutables(), MachineSettings.DEFAULT),
+                Till.MEMBERS,
+                state);
         collector.start();
         runs(Duration.ofSeconds(1));
     }

@@ -8,7 +8,6 @@ import io.murmuration.core.apply.leader.LeaderPort;
 import io.murmuration.core.apply.leader.TickSchedule;
 import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.model.ClientRpc.Reply;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SystemCommand.Kind;
@@ -27,8 +26,7 @@ class HeldTimersTest {
 
     /** One effect key can hold two effects. */
     private void lead(UnaryOperator<StateMachine.Builder<List<String>>> options) {
-        group = new Scripted(builder -> options.apply(builder.limitingEffects(20, 1 << 20)))
-                .atLevel(FeatureLevel.PENDING_WORK);
+        group = new Scripted(builder -> options.apply(builder.limitingEffects(20, 1 << 20)));
         leader = new ScriptedLeader(group);
     }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.apply.leader.TickSchedule;
 import io.murmuration.core.model.ClientRpc.Reply;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.request.SystemCommand.Kind;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.internal.HeldWork;
@@ -20,9 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader whose node or group holds timers or effects. One effect key can hold two effects. */
 final class HoldTest {
-    private final Scripted group = new Scripted(
-                    builder -> builder.limitingEffects(20, 1 << 20).rejectingOnException())
-            .atLevel(FeatureLevel.BOUNDED_REPLIES);
+    private final Scripted group =
+            new Scripted(builder -> builder.limitingEffects(20, 1 << 20).rejectingOnException());
     private final ScriptedLeader leader = new ScriptedLeader(group);
 
     private void electHolding(HeldWork... work) {
@@ -155,23 +153,6 @@ final class HoldTest {
                         group.machine.appliedState().managed().hold.report().setting()))
                 .containsExactly(HeldWork.EFFECTS);
         assertThat(leader.intervene(Kind.HOLD, "timer")).isInstanceOf(Reply.Declined.class);
-    }
-
-    @Test
-    void aLevelThatCannotParkTimersHoldsThemWithoutEntries() {
-        Scripted old = new Scripted();
-        ScriptedLeader holding = new ScriptedLeader(old);
-        holding.held = Set.of(HeldWork.TIMERS);
-        holding.elect();
-        holding.submit(old.proposed("set", timer("a", 10, "a")));
-        int before = old.log.size();
-
-        holding.after(60_000);
-
-        assertThat(old.log).hasSize(before);
-        holding.held = Set.of();
-        holding.elect();
-        assertThat(old.machine.state()).containsExactly("set", "a");
     }
 
     @Test

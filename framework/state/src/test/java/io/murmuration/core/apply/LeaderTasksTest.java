@@ -15,7 +15,7 @@ import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SystemCommand;
@@ -139,9 +139,9 @@ class LeaderTasksTest {
     void aPurgeMakesAnIdlePlainStateTickUntilTheRepliesOfOtherSessionsCanBeErased() {
         Scripted plain = new Scripted();
         plain.log.clear();
-        plain.machine = new Machine<>(Till.blueprint(Till.SELF, MachineSettings.DEFAULT), Scripted.MEMBERS);
+        plain.machine = Till.fresh();
         plain.apply(Till.open(Till.GATEWAY_ID, "n1"), Till.open(Till.OTHER_GATEWAY_ID, "n1"));
-        lead(plain.atLevel(FeatureLevel.LATEST));
+        lead(plain);
         group.apply(Till.proposed(2, 1, 1, new Till.Pay("secret")));
         assertThat(tasks.isNeeded()).isFalse();
         assertThat(repliesAfterPurge()).isOne();
@@ -261,8 +261,11 @@ class LeaderTasksTest {
         List<Long> pauses = new ArrayList<>();
         for (int failure = 0; failure < 70; failure++) {
             tasks.notDelivered(last().id(), "refused", null, now());
-            pauses.add((tasks.wakeAt() - now() + MS - 1) / MS);
-            after(pauses.get(failure));
+            long failedAt = group.millis;
+            for (int attempts = started.size(); started.size() == attempts; commit()) {
+                after((tasks.wakeAt() - now() + MS - 1) / MS);
+            }
+            pauses.add(group.millis - failedAt);
         }
         group.apply(group.proposed("other", mail("good", "good")));
         after(0);
@@ -312,6 +315,9 @@ class LeaderTasksTest {
     @Test
     void logsItsRetentionOnce() {
         lead(new Scripted(builder -> builder.retainingKeys(Duration.ofSeconds(5), 4_096)));
+        var same = new MachineRpc.Retains(
+                new ManagedState.Retention(5_000, 4_096), new ManagedState.Retention(0, 0), false);
+        List.of(Till.SECOND, Till.THIRD).forEach(voter -> tasks.retains(voter, same));
 
         after(0);
         after(0);
@@ -354,7 +360,7 @@ class LeaderTasksTest {
     void anUndecodableCommandIsNotRejected() {
         lead(new Scripted(StateMachine.Builder::rejectingOnException));
 
-        assertThat(dryRun(new Payload.Proposed(1, 1, 1, new Encoded(1, "broken", new byte[1])))
+        assertThat(dryRun(new Payload.Proposed(Till.session(1), 1, 1, new Encoded(1, "broken", new byte[1])))
                         .replaced())
                 .isEmpty();
     }

@@ -17,7 +17,6 @@ import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
@@ -53,17 +52,16 @@ class MachineTest {
 
     @Test
     void aGatewayThatOutlivesARollbackCannotUseTheSessionThatAnotherOpensAtTheSameIndex() {
-        Payload level = new Payload.MembersSet(Till.MEMBERS.withFeatureLevel(FeatureLevel.SHARD_HISTORIES));
         UUID survivor = UUID.fromString("3f2c1a90-5b7e-4c11-9d42-0a6b8e7f1c35");
         UUID newcomer = UUID.fromString("b81d47e2-90c3-4f5a-8e16-72d9c4a0b3f8");
         Machine<List<String>> lost = Till.fresh();
-        List<Entry> lostLog = List.of(entry(1, level), entry(2, open(survivor, "n1")));
+        List<Entry> lostLog = List.of(entry(1, open(survivor, "n1")));
         Effect.Answer opened = only(Effect.Answer.class, drained(lost, lost.committed(lostLog, true)))
                 .get(0);
         long session = ((ClientRpc.Opened) opened.message()).session();
 
-        feed(level, open(newcomer, "n2"));
-        List<Effect> effects = feed(Till.proposed(session, 1, 1, new Till.Pay("late")));
+        feed(open(newcomer, "n2"));
+        List<Effect> effects = feed(new Payload.Proposed(session, 1, 1, encoded(new Till.Pay("late"))));
 
         assertThat(only(Effect.Answer.class, effects))
                 .noneMatch(answer -> answer.node().equals("n2"));
@@ -77,9 +75,9 @@ class MachineTest {
 
         assertThat(only(Effect.Answer.class, effects))
                 .containsExactly(
-                        new Effect.Answer("n1", new ClientRpc.Opened(Till.GATEWAY_ID, 1)),
-                        new Effect.Answer("n2", new ClientRpc.Opened(Till.OTHER_GATEWAY_ID, 2)),
-                        new Effect.Answer("n1", new ClientRpc.Opened(Till.GATEWAY_ID, 1)));
+                        new Effect.Answer("n1", new ClientRpc.Opened(Till.GATEWAY_ID, Till.session(1))),
+                        new Effect.Answer("n2", new ClientRpc.Opened(Till.OTHER_GATEWAY_ID, Till.session(2))),
+                        new Effect.Answer("n1", new ClientRpc.Opened(Till.GATEWAY_ID, Till.session(1))));
     }
 
     @Test
@@ -96,7 +94,7 @@ class MachineTest {
                                 "n1",
                                 new ClientRpc.Outcomes(
                                         Till.GATEWAY_ID,
-                                        1,
+                                        Till.session(1),
                                         List.of(
                                                 new Outcome(1, 2, new Reply.Replied(encoded(0))),
                                                 new Outcome(2, 4, new Reply.Replied(encoded(1)))))),
@@ -142,16 +140,20 @@ class MachineTest {
                         new Effect.Answer(
                                 "n1",
                                 new ClientRpc.Outcomes(
-                                        Till.GATEWAY_ID, 1, List.of(new Outcome(1, 0, new Reply.SessionUnknown())))),
+                                        Till.GATEWAY_ID,
+                                        Till.session(1),
+                                        List.of(new Outcome(1, 0, new Reply.SessionUnknown())))),
                         new Effect.Answer(
                                 "n2",
                                 new ClientRpc.Outcomes(
-                                        Till.OTHER_GATEWAY_ID, 2, List.of(new Outcome(1, 0, new Reply.Forgotten())))));
+                                        Till.OTHER_GATEWAY_ID,
+                                        Till.session(2),
+                                        List.of(new Outcome(1, 0, new Reply.Forgotten())))));
     }
 
     @Test
     void passesTheRefusalOfAForgottenSessionToTheLog() {
-        Effect refusal = new Effect.Unaddressed(77, new Outcome(1, 0, new Reply.SessionUnknown()));
+        Effect refusal = new Effect.Unaddressed(Till.session(77), new Outcome(1, 0, new Reply.SessionUnknown()));
 
         assertThat(feed(proposed(77, 1, 1, new Till.Pay("a")))).containsExactly(refusal, new Effect.Progressed(1));
         assertThat(machine.state()).isEmpty();
@@ -229,7 +231,7 @@ class MachineTest {
                         return Applied.of(List.of("a"), 0);
                     })
                     .covering(Till.Pay.class);
-            Machine<List<String>> fresh = new Machine<>("till", throwing, Till.CODEC);
+            Machine<List<String>> fresh = Till.fresh(throwing, Till.CODEC);
 
             List<Effect> effects = fresh.committed(
                     List.of(
@@ -270,7 +272,7 @@ class MachineTest {
         Encoded garbage = new Encoded(1, "io.gone.Command", new byte[] {1, 2, 3});
         opened();
 
-        List<Effect> undecodable = feed(new Payload.Proposed(1, 1, 1, garbage));
+        List<Effect> undecodable = feed(new Payload.Proposed(Till.session(1), 1, 1, garbage));
         Machine<List<String>> other = Till.fresh();
         List<Effect> noCommand = other.committed(
                 List.of(entry(1, open(Till.GATEWAY_ID, "n1")), entry(2, proposed(1, 1, 1, "text"))), true);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Applied;
@@ -43,8 +42,7 @@ class MachineVersionsTest {
     }
 
     private static Payload activation(int version) {
-        return new Payload.MembersSet(
-                Till.MEMBERS.withFeatureLevel(FeatureLevel.MANAGED_STATE).withMachineVersion(version));
+        return new Payload.MembersSet(Till.MEMBERS.withMachineVersion(version));
     }
 
     private static Payload note(long sequence, String text) {
@@ -100,7 +98,7 @@ class MachineVersionsTest {
         MachineOptions plain = folds().covering(Note.class).options();
         FoldFailed threw = failure(feed(opened(0), note(1, "")));
         FoldFailed undecodable =
-                failure(feed(opened(0), new Payload.Proposed(1, 1, 1, new Encoded(1, "", new byte[1]))));
+                failure(feed(opened(0), new Payload.Proposed(Till.session(1), 1, 1, new Encoded(1, "", new byte[1]))));
         FoldFailed tooOld = failure(feed(opened(0), activation(1)));
 
         assertThat(threw.needsSnapshot(rejecting, Till.MEMBERS, "n1")).isTrue();

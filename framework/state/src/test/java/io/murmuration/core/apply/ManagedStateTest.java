@@ -13,7 +13,6 @@ import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Predecessors;
@@ -21,11 +20,8 @@ import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.machine.Action;
-import io.murmuration.machine.Applied;
 import io.murmuration.machine.Changed;
-import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.HeldWork;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -39,6 +35,10 @@ class ManagedStateTest {
     private static final Reply.Aborted FULL = new Reply.Aborted(Cause.BACKLOG_FULL, "full");
 
     private final Scripted group = new Scripted();
+
+    private Image<?> initialImage() {
+        return new Machine<>(group.blueprint, Till.MEMBERS).appliedState().image();
+    }
 
     private static Reply replied(int length) {
         return new Reply.Replied(Till.encoded(length));
@@ -100,43 +100,6 @@ class ManagedStateTest {
     }
 
     @Test
-    void anAbortedTimerIsDroppedAfterAnExceptionAndPostponedByAFullBacklog() {
-        group.apply(group.proposed("set", timer("a", 0, "threw"), timer("b", 0, "postponed")));
-
-        group.apply(new Payload.Aborted(new Payload.Tick(), THREW), new Payload.Aborted(new Payload.Tick(), FULL));
-        group.tickAfter(EntryApplier.POSTPONE_MILLIS - 1);
-        assertThat(group.machine.state()).containsExactly("set");
-        group.tickAfter(1);
-
-        assertThat(group.machine.state()).containsExactly("set", "postponed");
-    }
-
-    @Test
-    void aFoldCanUseAnyKeyOnlyFromLevelFiveOn() {
-        StateMachine<String> catching = StateMachine.startingFrom("")
-                .on(Scripted.Step.class, (state, step, meta) -> {
-                    try {
-                        return Applied.of(state + "+", 0).schedule(step.name(), Duration.ZERO, step);
-                    } catch (IllegalArgumentException invalid) {
-                        return Applied.of(state + "-", 0);
-                    }
-                })
-                .covering(Scripted.Step.class);
-        List<String> keys = List.of("", "k".repeat(257), "\ud800", "valid");
-        keys.forEach(key -> group.apply(group.proposed(key)));
-        group.atLevel(FeatureLevel.PENDING_WORK);
-        keys.forEach(key -> group.apply(group.proposed(key)));
-        Machine<String> replica = new Machine<>("g", catching, Till.CODEC);
-
-        replica.committed(group.log, false);
-
-        assertThat(replica.state()).isEqualTo("---+" + "++++");
-        assertThat(replica.managed().timers())
-                .extracting(ManagedState.Timer::key)
-                .isEqualTo(keys);
-    }
-
-    @Test
     void aResultIsAppliedOnceAndOnlyForTheFirstEffectOfItsKey() {
         group.apply(group.proposed("send", mail("k", "one"), mail("k", "two")));
         Payload first = group.completion(0, "one done");
@@ -159,8 +122,8 @@ class ManagedStateTest {
                 8, new EntryId(100, 2), List.of("n1"), 3, Predecessors.NONE.recovering(Scripted.GROUP));
 
         Image<?> successor = Succession.image(
-                other, List.of(), null, new SuccessorSnapshot(start, group.log, Blocks.of()), Till.MEMBERS);
-        Machine<List<String>> sameLog = new Machine<>(other, Scripted.MEMBERS);
+                other, List.of(), initialImage(), new SuccessorSnapshot(start, group.log, Blocks.of()), Till.MEMBERS);
+        Machine<List<String>> sameLog = new Machine<>(other, Till.MEMBERS);
         sameLog.committed(group.log, false);
 
         assertThat(successor.managed()).isEqualTo(group.machine.managed());
@@ -180,7 +143,7 @@ class ManagedStateTest {
         Image<?> successor = Succession.image(
                 group.blueprint.withId(new UUID(8, 9)),
                 List.of(),
-                null,
+                initialImage(),
                 new SuccessorSnapshot(start, group.log, Blocks.of()),
                 Till.MEMBERS);
 
@@ -195,8 +158,7 @@ class ManagedStateTest {
         assertThat(Till.outcomes(group.apply(group.keyed("k", "one"))).get(0))
                 .extracting(ClientRpc.Outcome::index, ClientRpc.Outcome::reply)
                 .containsExactly(2L, replied(1));
-        assertThat(group.reply(group.keyed("k", "two")))
-                .isEqualTo(ReplyLimits.keyReused(2, FeatureLevel.MANAGED_STATE));
+        assertThat(group.reply(group.keyed("k", "two"))).isEqualTo(ReplyLimits.keyReused(2));
         assertThat(group.machine.state()).containsExactly("one", "other");
     }
 
@@ -298,7 +260,7 @@ class ManagedStateTest {
         Scripted original = new Scripted(builder -> builder.version(1));
 
         Stream.of(adds, skips, original)
-                .forEach(each -> each.apply(new Payload.MembersSet(Scripted.MEMBERS.withMachineVersion(1))));
+                .forEach(each -> each.apply(new Payload.MembersSet(Till.MEMBERS.withMachineVersion(1))));
 
         assertThat(adds.machine.state()).containsExactly("upgrade");
         assertThat(skips.machine.state()).isEmpty();

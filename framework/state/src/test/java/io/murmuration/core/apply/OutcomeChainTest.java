@@ -48,7 +48,7 @@ class OutcomeChainTest {
         };
         List<Entry> log =
                 List.of(entry(1, open(Till.GATEWAY_ID, "n1")), entry(2, proposed(1, 1, 1, new Till.Pay("a"))));
-        Machine<List<String>> machine = new Machine<>("till", Till.machine(), refusing);
+        Machine<List<String>> machine = Till.fresh(Till.machine(), refusing);
 
         List<Effect> effects = machine.committed(log, true);
 
@@ -81,7 +81,7 @@ class OutcomeChainTest {
         };
         List<Entry> log =
                 List.of(entry(1, open(Till.GATEWAY_ID, "n1")), entry(2, proposed(1, 1, 1, new Till.Pay("a"))));
-        Machine<List<String>> machine = new Machine<>("till", Till.machine(), restored);
+        Machine<List<String>> machine = Till.fresh(Till.machine(), restored);
 
         machine.committed(log, true);
 

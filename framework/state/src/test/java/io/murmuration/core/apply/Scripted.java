@@ -7,7 +7,6 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
-import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.machine.Action;
@@ -27,13 +26,9 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/**
- * A Machine at feature level 3, or a later one, whose commands perform the actions that a test has registered for their
- * name.
- */
+/** A Machine whose commands perform the actions that a test has registered for their name. */
 final class Scripted {
     static final UUID GROUP = new UUID(5, 6);
-    static final Members MEMBERS = Till.MEMBERS.withFeatureLevel(FeatureLevel.MANAGED_STATE);
     static final long START = 1_000_000;
 
     /** Appends its name to the state, and replies with the new length. Throws if its name is in {@link #throwing}. */
@@ -54,6 +49,7 @@ final class Scripted {
     Machine<List<String>> machine;
     long millis = START;
     long term = 1;
+    private final long session;
     private long sequence;
 
     /** Cannot read the steps in {@link #unreadable}. */
@@ -82,6 +78,10 @@ final class Scripted {
     }
 
     Scripted(Class<?> commands, UnaryOperator<StateMachine.Builder<List<String>>> options) {
+        this(commands, options, FeatureLevel.LATEST);
+    }
+
+    private Scripted(Class<?> commands, UnaryOperator<StateMachine.Builder<List<String>>> options, int level) {
         StateMachine<List<String>> folds = options.apply(StateMachine.startingFrom(List.<String>of()))
                 .emitting(Mail.class)
                 .on(Step.class, (state, step, meta) -> {
@@ -96,13 +96,14 @@ final class Scripted {
         blueprint = new Blueprint<>(
                         "g", Till.SELF, folds, new Release(), MachineSettings.DEFAULT.withWatchBytes(1 << 20))
                 .withId(GROUP);
-        machine = new Machine<>(blueprint, MEMBERS);
+        machine = new Machine<>(blueprint, Till.MEMBERS.withFeatureLevel(level));
         apply(Till.open(Till.GATEWAY_ID, "n1"));
+        session = machine.sessions().contents().getFirst().session();
     }
 
-    Scripted atLevel(int featureLevel) {
-        apply(new Payload.MembersSet(MEMBERS.withFeatureLevel(featureLevel)));
-        return this;
+    /** A replica for the entries that a leader at an earlier level has written. */
+    static Scripted replaying(int level) {
+        return new Scripted(Step.class, builder -> builder, level);
     }
 
     static Action timer(String key, long delayMillis, String name) {
@@ -122,14 +123,14 @@ final class Scripted {
 
     Payload.Proposed proposed(Encoded command) {
         sequence++;
-        return new Payload.Proposed(1, sequence, sequence, command);
+        return new Payload.Proposed(session, sequence, sequence, command);
     }
 
     Payload.Proposed keyed(String key, String name, Action... actions) {
         Payload.Proposed plain = proposed(name, actions);
         Encoded keyed = new KeyedCommand(key, Till.CODEC.fingerprint(new Step(name), plain.command()), plain.command())
                 .wrapped();
-        return new Payload.Proposed(1, plain.sequence(), plain.lowest(), keyed);
+        return new Payload.Proposed(session, plain.sequence(), plain.lowest(), keyed);
     }
 
     /** The entries that would follow the log. */

@@ -9,6 +9,7 @@ import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.MachineRpc.HashReport.Stage;
 import io.murmuration.core.model.MachineRpc.HashWanted;
+import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Snapshot;
 import java.util.List;
@@ -52,7 +53,8 @@ class StateCapturesTest {
                 new Snapshot.Session(1, Till.GATEWAY_ID, "n1", lowest, 0, List.of(new ClientRpc.Outcome(5, 2, reply)));
         return new Image<>(
                 new EntryId(index, 1),
-                Till.MEMBERS,
+                // The hash includes the level, and one test pins it.
+                Members.voting(List.of(Till.SELF, Till.SECOND, Till.THIRD)),
                 new LogTime(millis, 0),
                 0,
                 0,

@@ -47,7 +47,7 @@ final class ResultChecker implements FoldInterceptor {
     /** In between, only the cells of the last result are compared. */
     private static final int FULL_CHECK_INTERVAL = 16;
 
-    private static final RowTable.Guard UNGUARDED = new RowTable.Guard(key -> {}, relation -> {}, warning -> {});
+    private static final RowTable.Guard UNGUARDED = new RowTable.Guard(relation -> {}, warning -> {});
 
     private final SimNode node;
     private final Environment environment;

@@ -65,18 +65,16 @@ final class IndexRecovery {
         }
         IndexStates indices = schemaOf(node).indices();
         String digest = digestOf(node);
-        boolean automatic =
-                Objects.requireNonNull(node.machine()).appliedState().rules().storesDigests()
-                        && members.stream().allMatch(member -> digestOf(member).equals(digest))
-                        // The release of a member that is down for good may be unknown.
-                        && Objects.requireNonNull(node.machine())
-                                .members()
-                                .everyone()
-                                .allMatch(peer -> members.stream()
-                                        .anyMatch(member -> Objects.requireNonNull(member.machine())
-                                                .blueprint()
-                                                .self()
-                                                .equals(peer)));
+        boolean automatic = members.stream().allMatch(member -> digestOf(member).equals(digest))
+                // The release of a member that is down for good may be unknown.
+                && Objects.requireNonNull(node.machine())
+                        .members()
+                        .everyone()
+                        .allMatch(peer -> members.stream()
+                                .anyMatch(member -> Objects.requireNonNull(member.machine())
+                                        .blueprint()
+                                        .self()
+                                        .equals(peer)));
         return Stream.concat(
                         indices.problems().keySet().stream()
                                 .filter(id -> !indices.building().contains(id)),

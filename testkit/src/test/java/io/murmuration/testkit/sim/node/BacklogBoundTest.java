@@ -2,7 +2,6 @@ package io.murmuration.testkit.sim.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
@@ -52,7 +51,7 @@ final class BacklogBoundTest {
     }
 
     private static LoneLeader leader(int effects, long bytes) {
-        LoneLeader leader = new LoneLeader(machine(effects, bytes), FeatureLevel.LATEST, false);
+        LoneLeader leader = new LoneLeader(machine(effects, bytes), false);
         leader.hangs = mail -> !((Mail) mail).tenant().equals("quiet");
         return leader;
     }

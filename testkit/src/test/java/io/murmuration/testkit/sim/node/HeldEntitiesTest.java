@@ -54,8 +54,8 @@ final class HeldEntitiesTest {
                 .toList();
     }
 
-    private static LoneLeader holding(int level, boolean onDisk) {
-        LoneLeader leader = new LoneLeader(MACHINE, level, onDisk);
+    private static LoneLeader holding(boolean onDisk) {
+        LoneLeader leader = new LoneLeader(MACHINE, onDisk);
         leader.held = Set.of(HeldWork.TIMERS);
         leader.restart(MACHINE);
         return leader;
@@ -63,7 +63,7 @@ final class HeldEntitiesTest {
 
     @Test
     void aLaterTimerFiresAfterSeveralWavesOfReleasedOnes() {
-        LoneLeader leader = holding(7, true);
+        LoneLeader leader = holding(true);
         IntStream.range(0, 4_200).forEach(each -> leader.ask(null, new Remind("k" + each)));
         leader.pass(1);
         leader.ask(null, new Remind("late"));
@@ -80,9 +80,8 @@ final class HeldEntitiesTest {
 
     @Test
     void rowsAreSweptBehindHeldTimers() {
-        sweepsBehindHeldTimers(holding(6, false));
-        sweepsBehindHeldTimers(holding(7, false));
-        sweepsBehindHeldTimers(holding(7, true));
+        sweepsBehindHeldTimers(holding(false));
+        sweepsBehindHeldTimers(holding(true));
     }
 
     private static void sweepsBehindHeldTimers(LoneLeader leader) {

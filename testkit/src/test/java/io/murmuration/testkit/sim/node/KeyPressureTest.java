@@ -3,10 +3,11 @@ package io.murmuration.testkit.sim.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.apply.HeapQuota;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
+import io.murmuration.machine.Fold;
+import io.murmuration.machine.StateMachine;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,14 +23,15 @@ final class KeyPressureTest {
 
     private int percentFull;
 
-    private LoneLeader leader(int level, boolean onDisk, int keys, int replyLength) {
+    private LoneLeader leader(boolean plain, boolean onDisk, int keys, int replyLength) {
+        Fold<Integer, Echo, String> rejects =
+                (value, echo, meta) -> Applied.rejected(value, "no" + "x".repeat(echo.length()));
         LoneLeader leader = new LoneLeader(
-                Entities.startingFrom(0, Echo.class, Echo::key)
-                        .on(
-                                Echo.class,
-                                (value, echo, meta) -> Applied.rejected(value, "no" + "x".repeat(echo.length())))
-                        .build(),
-                level,
+                plain
+                        ? StateMachine.startingFrom(0).on(Echo.class, rejects).covering(Echo.class)
+                        : Entities.startingFrom(0, Echo.class, Echo::key)
+                                .on(Echo.class, rejects)
+                                .build(),
                 onDisk);
         leader.tasks.limitData(new HeapQuota() {
             @Override
@@ -58,9 +60,9 @@ final class KeyPressureTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.PENDING_WORK, FeatureLevel.LATEST})
-    void anIdleGroupGivesWayInStepsAndRecovers(int level) {
-        LoneLeader leader = leader(level, false, KEYS, 0);
+    @ValueSource(booleans = {false, true})
+    void anIdleGroupGivesWayInStepsAndRecovers(boolean plain) {
+        LoneLeader leader = leader(plain, false, KEYS, 0);
         assertThat(limitAt(leader, 80, 6_000)).isEqualTo(DEFAULT_BYTES);
 
         long lowered = limitAt(leader, 95, 5_000);
@@ -73,7 +75,7 @@ final class KeyPressureTest {
 
     @Test
     void anIdleGroupFreesItsReplies() {
-        LoneLeader leader = leader(FeatureLevel.LATEST, false, 100, 1_000);
+        LoneLeader leader = leader(false, false, 100, 1_000);
         assertThat(leader.machine.appliedState().managed().keys.bytes()).isGreaterThan(200_000);
 
         limitAt(leader, 95, 30_000);
@@ -84,7 +86,6 @@ final class KeyPressureTest {
 
     @Test
     void keysOnDiskStay() {
-        assertThat(limitAt(leader(FeatureLevel.LATEST, true, KEYS, 0), 95, 6_000))
-                .isEqualTo(DEFAULT_BYTES);
+        assertThat(limitAt(leader(false, true, KEYS, 0), 95, 6_000)).isEqualTo(DEFAULT_BYTES);
     }
 }

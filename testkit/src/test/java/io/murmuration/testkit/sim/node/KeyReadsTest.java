@@ -8,7 +8,6 @@ import io.murmuration.core.apply.rows.RowKeys;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.request.KeyedCommand;
@@ -47,7 +46,7 @@ final class KeyReadsTest {
 
     private LoneLeader replica(List<String> reads) {
         TableFiles files = recording(TableFiles.class, new SimDisk().tables().open(), reads);
-        LoneLeader replica = new LoneLeader(folds, FeatureLevel.LATEST, budget, files);
+        LoneLeader replica = new LoneLeader(folds, budget, files);
         replica.restart(folds);
         return replica;
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.KeySample;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -50,7 +49,7 @@ final class KeySampleTest {
 
     @Test
     void aCommandCountsOnceForEachEntityThatItsCallsChange() {
-        LoneLeader leader = new LoneLeader(machine(), FeatureLevel.LATEST);
+        LoneLeader leader = new LoneLeader(machine());
         AppliedState<?> follower = leader.follower(machine()).appliedState();
         List<KeySample> samples = List.of(sample(leader.machine.appliedState()), sample(follower));
         int known = leader.log.size();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.model.ClientRpc.Reply;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -68,8 +67,8 @@ final class LargeActionsTest implements HeapQuota {
         releases++;
     }
 
-    private LoneLeader leader(int level) {
-        LoneLeader leader = new LoneLeader(FOLDS, level, false);
+    private LoneLeader leader() {
+        LoneLeader leader = new LoneLeader(FOLDS, false);
         leader.tasks.limitData(this);
         leader.winNextTerm();
         return leader;
@@ -78,7 +77,7 @@ final class LargeActionsTest implements HeapQuota {
     @ParameterizedTest
     @ValueSource(strings = {"call", "send", "request", "emit", "publish", "schedule"})
     void aResultWithoutRoomIsRefusedEarlyAndItsRetryIsApplied(String how) {
-        LoneLeader leader = leader(FeatureLevel.LATEST);
+        LoneLeader leader = leader();
         Act act = new Act("a", how, how.equals("call") ? 20 : 1_000);
 
         assertThat(leader.ask("key", act)).isInstanceOfSatisfying(Payload.Aborted.class, aborted -> {
@@ -96,7 +95,7 @@ final class LargeActionsTest implements HeapQuota {
 
     @Test
     void aTimerWaitsForRoom() {
-        LoneLeader leader = leader(FeatureLevel.LATEST);
+        LoneLeader leader = leader();
         leader.ask(null, new Act("a", "later", 1));
         leader.pass(100);
         assertThat(leader.machine.appliedState().managed().timers.parkedCount()).isOne();
@@ -109,7 +108,7 @@ final class LargeActionsTest implements HeapQuota {
 
     @Test
     void aTimerThatNeverFitsDoesNotBlockASmallerOne() {
-        LoneLeader leader = leader(FeatureLevel.LATEST);
+        LoneLeader leader = leader();
         leader.ask(null, new Act("a", "huge", 1));
         leader.ask(null, new Act("b", "later", 1));
         leader.pass(100);
@@ -123,9 +122,8 @@ final class LargeActionsTest implements HeapQuota {
     }
 
     @Test
-    void aSmallOrUnloggedResultNeedsNoClaim() {
-        leader(FeatureLevel.LATEST).ask(null, new Act("a", "emit", 2));
-        leader(FeatureLevel.LOGGED_RESULTS - 1).ask(null, new Act("a", "emit", 1_000));
+    void aSmallResultNeedsNoClaim() {
+        leader().ask(null, new Act("a", "emit", 2));
 
         assertThat(claims).isZero();
     }

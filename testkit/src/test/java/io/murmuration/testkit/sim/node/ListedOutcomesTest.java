@@ -13,7 +13,6 @@ import io.murmuration.core.apply.rows.MovedOutcomes;
 import io.murmuration.core.apply.rows.RowEffects;
 import io.murmuration.core.apply.rows.UndoneTime;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.request.Source.Origin;
@@ -146,7 +145,7 @@ class ListedOutcomesTest {
     }
 
     private static LoneLeader restored(boolean onDisk) {
-        LoneLeader leader = new LoneLeader(MACHINE, FeatureLevel.BOUNDED_REPLIES, onDisk);
+        LoneLeader leader = new LoneLeader(MACHINE, onDisk);
         leader.intervene(Kind.HOLD, "timers,effects");
         leader.results = effect -> effect instanceof Buy sent ? sent : null;
         return leader;
@@ -469,7 +468,7 @@ class ListedOutcomesTest {
                         (paid, rows, it, answer, meta) -> Applied.of(paid).emit("ann", new Charge("ann", it.cents())))
                 .emitting(Charge.class)
                 .build();
-        leader = new LoneLeader(requests, FeatureLevel.BOUNDED_REPLIES, false);
+        leader = new LoneLeader(requests, false);
         listCharge("ann", 10, Certainty.REPEATS);
         store(list, requests);
         leader.hangs = effect -> effect instanceof Request<?>;

@@ -6,7 +6,6 @@ import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.rows.RowFormat;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.table.Row;
@@ -68,7 +67,7 @@ final class LoggedCallsTest {
     }
 
     private LoneLeader leader(boolean onDisk) {
-        return new LoneLeader(folds, FeatureLevel.LOGGED_RESULTS, onDisk);
+        return new LoneLeader(folds, onDisk);
     }
 
     private void assertSums(LoneLeader leader, String... expected) {
@@ -149,15 +148,6 @@ final class LoggedCallsTest {
 
         assertSums(leader, "a1", "b1");
         assertThat(leader.delivered).hasSize(4).allMatch(effect -> ((Added) effect).version() == 1);
-    }
-
-    @Test
-    void belowLevelSevenTheLeaderLogsARefusal() {
-        LoneLeader leader = new LoneLeader(folds, FeatureLevel.CHECKED_REPLAY);
-        assertThat(((Payload.Aborted) leader.ask(null, new Add("a", "b"))).reply())
-                .asString()
-                .contains("feature level 7");
-        assertSums(leader);
     }
 
     @Test

@@ -25,6 +25,7 @@ import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
@@ -100,23 +101,36 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
     private String reserved = "";
     private Supplier<DryRunCopy> copy;
     private DryRun.Result result;
+    private MachineRpc.Retains question;
     private long millis;
     private long term = 1;
     private long sequence;
 
-    LoneLeader(StateMachine<?> folds, int featureLevel) {
-        this(folds, featureLevel, true);
+    LoneLeader(StateMachine<?> folds) {
+        this(folds, true);
     }
 
-    LoneLeader(StateMachine<?> folds, int featureLevel, boolean onDisk) {
-        this(folds, featureLevel, onDisk, new SimDisk().tables().open());
+    LoneLeader(StateMachine<?> folds, boolean onDisk) {
+        this(
+                folds,
+                onDisk ? new ChangesBudget(CHANGES_BYTES) : null,
+                new SimDisk().tables().open());
     }
 
-    LoneLeader(StateMachine<?> folds, int featureLevel, boolean onDisk, TableFiles files) {
-        this(folds, featureLevel, onDisk ? new ChangesBudget(CHANGES_BYTES) : null, files);
+    LoneLeader(StateMachine<?> folds, ChangesBudget budget, TableFiles files) {
+        this(folds, FeatureLevel.LATEST, budget, files);
     }
 
-    LoneLeader(StateMachine<?> folds, int featureLevel, ChangesBudget budget, TableFiles files) {
+    /** Until {@link #activate}, it applies the test's entries as they are, like a stored log of that level. */
+    static LoneLeader startingAt(int featureLevel, StateMachine<?> folds) {
+        return new LoneLeader(
+                folds,
+                featureLevel,
+                new ChangesBudget(CHANGES_BYTES),
+                new SimDisk().tables().open());
+    }
+
+    private LoneLeader(StateMachine<?> folds, int featureLevel, ChangesBudget budget, TableFiles files) {
         snapshots = new TableSnapshots(
                 new TableSnapshots.Settings(folds.initial(), codec, budget, 1 << 20, KEY_BYTES, rows -> {}),
                 this,
@@ -173,6 +187,10 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
         return other;
     }
 
+    void activate() {
+        commit(new Payload.MembersSet(machine.members().withFeatureLevel(FeatureLevel.LATEST)));
+    }
+
     void winNextTerm() {
         tasks.leads(++term);
         commit(new Payload.NoOp());
@@ -221,7 +239,9 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
 
     Payload commit(Payload payload) {
         EntryId id = new EntryId(machine.applied().index() + 1, term);
-        Payload logged = dryRun(payload, VoterTypes.EQUAL).replaced().getOrDefault(id.index(), payload);
+        Payload logged = machine.members().featureLevel() < FeatureLevel.FLOOR
+                ? payload
+                : dryRun(payload, VoterTypes.EQUAL).replaced().getOrDefault(id.index(), payload);
         apply(new Entry(id, millis, logged));
         return logged.unevaluated();
     }
@@ -278,6 +298,12 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
 
     void step() {
         tasks.step(millis * MILLI, millis);
+        if (question != null) {
+            MachineRpc.Retains same = new MachineRpc.Retains(question.keys(), question.events(), false);
+            question = null;
+            List.of(SECOND, THIRD).forEach(voter -> tasks.retains(voter, same));
+            step();
+        }
     }
 
     ManagedView view() {
@@ -333,6 +359,7 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
     @Override
     public void tellMembers(MachineRpc message) {
         told.add(message);
+        question = message instanceof MachineRpc.Retains own && own.asks() ? own : question;
     }
 
     @Override

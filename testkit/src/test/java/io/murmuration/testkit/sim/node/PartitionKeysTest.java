@@ -29,7 +29,7 @@ final class PartitionKeysTest {
     record Pay(String account, int replySize) implements Command<String> {}
 
     private StateMachine<?> folds = builder('/', BYTES).build();
-    private LoneLeader leader = new LoneLeader(folds, FeatureLevel.LATEST);
+    private LoneLeader leader = new LoneLeader(folds);
     private int sent;
 
     private static EntityBuilder<Integer> builder(char separator, int bytes) {
@@ -111,13 +111,13 @@ final class PartitionKeysTest {
 
     @Test
     void keysFromBeforeLevel8CountAgainstTheirPartitions() {
-        leader = new LoneLeader(folds, FeatureLevel.LOGGED_RESULTS);
+        leader = LoneLeader.startingAt(FeatureLevel.CHECKED_REPLAY, folds);
         flood(60, "noisy/a", 1);
         leader.ask("paid", new Pay("quiet/a", 1));
         flood(45, "noisy/a", 0);
         assertThat(((RowKeys) keys()).counters().partitions().active()).isFalse();
-        leader.commit(
-                new Payload.MembersSet(leader.machine.appliedState().members().withFeatureLevel(FeatureLevel.LATEST)));
+        leader.activate();
+        leader.pass(1);
         flood(100, "noisy/a", 0);
 
         assertRetained("paid");

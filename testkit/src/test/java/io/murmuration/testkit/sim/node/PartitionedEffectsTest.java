@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.core.apply.HeapData;
 import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.leader.SentCommands;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
@@ -117,7 +116,7 @@ final class PartitionedEffectsTest {
     }
 
     private void start(EntityBuilder<Integer> folds) {
-        leader = new LoneLeader(folds.build(), FeatureLevel.LATEST);
+        leader = new LoneLeader(folds.build());
         leader.handler = mail -> isLoud(mail) ? down : null;
     }
 
@@ -311,7 +310,7 @@ final class PartitionedEffectsTest {
 
     @Test
     void theRoomForWorkThatIsSetAsideIsNotOnePartitions() {
-        leader = new LoneLeader(scoped().rejectingOnException().build(), FeatureLevel.LATEST, false);
+        leader = new LoneLeader(scoped().rejectingOnException().build(), false);
         leader.tasks.limitData(new HeapQuota() {
             @Override
             public long share() {
@@ -342,7 +341,7 @@ final class PartitionedEffectsTest {
 
     @Test
     void theLargestBacklogIsRefusedBeforeTheMemoryIsFull() {
-        leader = new LoneLeader(shared().scopingEffectKeys().build(), FeatureLevel.LATEST, false);
+        leader = new LoneLeader(shared().scopingEffectKeys().build(), false);
         leader.handler = mail -> isLoud(mail) ? down : null;
         leader.tasks.limitData(new HeapQuota() {
             @Override
@@ -377,7 +376,7 @@ final class PartitionedEffectsTest {
 
     @Test
     void theLargestBacklogIsRefusedBeforeAnotherPartitionLosesItsKeys() {
-        leader = new LoneLeader(shared().scopingEffectKeys().build(), FeatureLevel.LATEST, false);
+        leader = new LoneLeader(shared().scopingEffectKeys().build(), false);
         leader.handler = mail -> isLoud(mail) ? down : null;
         leader.tasks.limitData(new HeapQuota() {
             @Override
@@ -409,7 +408,7 @@ final class PartitionedEffectsTest {
 
     @Test
     void workThatIsNeverDroppedLeavesRoomForOthers() {
-        leader = new LoneLeader(scoped().rejectingOnException().build(), FeatureLevel.LATEST, false);
+        leader = new LoneLeader(scoped().rejectingOnException().build(), false);
         leader.tasks.limitData(new HeapQuota() {
             @Override
             public long share() {

@@ -3,7 +3,6 @@ package io.murmuration.testkit.sim.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -149,7 +148,7 @@ final class PartitionedUsersTest {
     @Test
     void aGroupRebuildsItsIndexWhenItAdoptsChangesOrDropsTheRule() {
         Index<User, String> global = Index.of("mail", User.class, User::mail);
-        LoneLeader leader = new LoneLeader(unchecked().index(global).build(), FeatureLevel.LATEST);
+        LoneLeader leader = new LoneLeader(unchecked().index(global).build());
         List.of("eu:acme", "eu:zeta", "us:acme")
                 .forEach(tenant -> leader.ask(null, new Register(tenant, "ann", "a@x")));
         assertRebuilds(leader, machine(), BY_MAIL.is("a@x").in("eu:acme"), 1);
@@ -201,7 +200,7 @@ final class PartitionedUsersTest {
         kit.whenDelivered("sent", foreign).thenSucceeded();
 
         for (boolean onDisk : List.of(false, true)) {
-            LoneLeader leader = new LoneLeader(machine, FeatureLevel.LATEST, onDisk);
+            LoneLeader leader = new LoneLeader(machine, onDisk);
             leader.ask(null, new Invite("acme/red", foreign));
             var id = leader.machine
                     .appliedState()

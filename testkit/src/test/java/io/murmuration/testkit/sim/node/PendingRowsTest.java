@@ -15,6 +15,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.EntityBuilder;
+import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,12 +57,24 @@ final class PendingRowsTest {
                                 Applied.of(sum).schedule("t", Duration.ofSeconds(1), new Send(later.key())));
     }
 
+    /** A plain state keeps its keys in the heap. */
+    private static StateMachine<?> retaining(boolean plain, Duration time, long bytes, boolean refuses) {
+        if (plain) {
+            var builder = StateMachine.startingFrom(0)
+                    .on(Add.class, (sum, add, meta) -> Applied.of(sum + 1))
+                    .retainingKeys(time, bytes);
+            return (refuses ? builder.refusingKeysWhenFull() : builder).covering(Add.class);
+        }
+        var builder = folds().retainingKeys(time, bytes);
+        return (refuses ? builder.refusingKeysWhenFull() : builder).build();
+    }
+
     private static LoneLeader leader(EntityBuilder<Integer> folds) {
-        return new LoneLeader(folds.build(), FeatureLevel.LATEST);
+        return new LoneLeader(folds.build());
     }
 
     private static Object sum(LoneLeader leader) {
-        return ((Entities<?>) leader.machine.state()).find("a").orElseThrow();
+        return leader.machine.state() instanceof Entities<?> all ? all.find("a").orElseThrow() : leader.machine.state();
     }
 
     private static long limitAfter(LoneLeader leader, Peer member, long reported) {
@@ -72,20 +85,21 @@ final class PendingRowsTest {
     }
 
     @Test
-    void theActivationMovesEverythingAndRepeatsNoDelivery() {
-        LoneLeader leader = new LoneLeader(folds().build(), FeatureLevel.PENDING_WORK);
+    void theActivationMovesEverythingAndDeliversItOnce() {
+        LoneLeader leader = LoneLeader.startingAt(FeatureLevel.PENDING_WORK, folds().build());
         for (int n = 0; n < 200; n++) {
             leader.ask("k" + n, n % 2 == 0 ? new Send("e" + n % 50) : new SendLater("t" + n));
         }
         ManagedState before = leader.machine.managed();
         assertThat(leader.machine.appliedState().image().managed()).isEqualTo(before);
 
-        leader.commit(new Payload.MembersSet(leader.machine.members().withFeatureLevel(FeatureLevel.LATEST)));
+        leader.activate();
 
         assertThat(leader.machine.managed()).isEqualTo(before);
         assertThat(leader.encode(leader.machine.appliedState().image().withState(0))
                         .size())
                 .isLessThan(500);
+        leader.pass(1);
         leader.ask("k0", new Send("e0"));
         leader.pass(2_000);
         assertThat(leader.delivered).hasSize(200);
@@ -187,10 +201,9 @@ final class PendingRowsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.PENDING_WORK, FeatureLevel.LATEST})
-    void theViewGivesTheRealRetention(int level) {
-        LoneLeader leader =
-                new LoneLeader(folds().retainingKeys(Duration.ofHours(1), 4_096).build(), level);
+    @ValueSource(booleans = {false, true})
+    void theViewGivesTheRealRetention(boolean plain) {
+        LoneLeader leader = new LoneLeader(retaining(plain, Duration.ofHours(1), 4_096, false));
         assertThat(leader.view().keyRetentionMillis()).isEqualTo(3_600_000);
         for (int n = 10; n < 50; n++) {
             leader.pass(100);
@@ -207,15 +220,14 @@ final class PendingRowsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.PENDING_WORK, FeatureLevel.LATEST})
-    void aMachineThatRefusesKeysDropsNoneEvenForALowerLimit(int level) {
+    @ValueSource(booleans = {false, true})
+    void aMachineThatRefusesKeysDropsNoneEvenForALowerLimit(boolean plain) {
         Duration time = Duration.ofSeconds(5);
-        LoneLeader leader = new LoneLeader(
-                folds().retainingKeys(time, 8_192).refusingKeysWhenFull().build(), level);
+        LoneLeader leader = new LoneLeader(retaining(plain, time, 8_192, true));
         IntStream.range(10, 50).forEach(n -> leader.ask("k" + n, new Add("a")));
         assertThat(sum(leader)).isEqualTo(27);
 
-        leader.restart(folds().retainingKeys(time, 4_096).refusingKeysWhenFull().build());
+        leader.restart(retaining(plain, time, 4_096, true));
         assertThat(leader.ask("k49", new Add("a"))).asString().contains("BACKLOG_FULL", "27 idempotency keys");
         assertThat(leader.ask("k10", new Add("a"))).isInstanceOf(Payload.Proposed.class);
         leader.ask(null, new Add("a"));
@@ -229,13 +241,9 @@ final class PendingRowsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.PENDING_WORK, FeatureLevel.LATEST})
-    void expiredKeysMakeRoomForTheFirstCommandAfterAnIdleTime(int level) {
-        LoneLeader leader = new LoneLeader(
-                folds().retainingKeys(Duration.ofSeconds(5), 8_192)
-                        .refusingKeysWhenFull()
-                        .build(),
-                level);
+    @ValueSource(booleans = {false, true})
+    void expiredKeysMakeRoomForTheFirstCommandAfterAnIdleTime(boolean plain) {
+        LoneLeader leader = new LoneLeader(retaining(plain, Duration.ofSeconds(5), 8_192, true));
         IntStream.range(10, 50).forEach(n -> leader.ask("k" + n, new Add("a")));
         leader.pass(6_000);
 
@@ -246,11 +254,9 @@ final class PendingRowsTest {
     @Test
     void anObserverOfAReusedFoldSeesTheTableBeforeItsTimerIsRemoved() {
         List<Long> sizes = new ArrayList<>();
-        LoneLeader leader = new LoneLeader(
-                folds().build()
-                        .observed((command, meta, before, result) ->
-                                sizes.add(RowTable.of(before).rowBytes())),
-                FeatureLevel.LATEST);
+        LoneLeader leader = new LoneLeader(folds().build()
+                .observed((command, meta, before, result) ->
+                        sizes.add(RowTable.of(before).rowBytes())));
         leader.ask(null, new SendLater("a"));
         long withTimer = leader.machine.appliedState().table().rowBytes();
         sizes.clear();

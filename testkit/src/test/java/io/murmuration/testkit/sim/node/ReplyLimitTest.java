@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc.Reply;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -48,8 +47,8 @@ final class ReplyLimitTest {
         };
     }
 
-    private static LoneLeader leader(int level) {
-        LoneLeader leader = new LoneLeader(FOLDS, level, false);
+    private static LoneLeader leader() {
+        LoneLeader leader = new LoneLeader(FOLDS, false);
         leader.codec.measure(value -> value instanceof Jobs jobs ? jobs.bytes() : 0);
         return leader;
     }
@@ -62,7 +61,7 @@ final class ReplyLimitTest {
     @Test
     void aCommandWhoseReplyWouldBeLostChangesNothing() {
         for (String how : List.of("other", "former", "deleted", "passed on")) {
-            LoneLeader leader = leader(FeatureLevel.BOUNDED_REPLIES);
+            LoneLeader leader = leader();
             leader.ask(null, new Claim("q", "entity", 2 * LIMIT));
 
             assertThat(leader.ask("key", new Claim("q", how, 2 * LIMIT)))
@@ -78,25 +77,12 @@ final class ReplyLimitTest {
 
     @Test
     void aReplyThatIsJustTheEntityOrReachesNoCallerRefusesNothing() {
-        LoneLeader leader = leader(FeatureLevel.BOUNDED_REPLIES);
+        LoneLeader leader = leader();
         for (String how : List.of("entity", "copy", "unchanged", "dropped")) {
             assertThat(leader.ask(null, new Claim("q", how, 2 * LIMIT))).as(how).isInstanceOf(Payload.Proposed.class);
         }
 
         assertThat(claimsOf(leader, "q")).contains(3);
         assertThat(claimsOf(leader, "callee")).contains(1);
-    }
-
-    @Test
-    void aGroupAppliesSuchCommandsUntilItActivatesLevel8() {
-        LoneLeader leader = leader(FeatureLevel.LOGGED_RESULTS);
-        Claim claim = new Claim("q", "other", 2 * LIMIT);
-        assertThat(leader.ask(null, claim)).isInstanceOf(Payload.Proposed.class);
-
-        leader.commit(new Payload.MembersSet(leader.machine.members().withFeatureLevel(FeatureLevel.BOUNDED_REPLIES)));
-
-        assertThat(leader.ask(null, claim)).isInstanceOf(Payload.Aborted.class);
-        assertThat(claimsOf(leader, "q")).contains(1);
-        assertThat(((Entities<?>) leader.follower(FOLDS).state()).find("q")).isPresent();
     }
 }

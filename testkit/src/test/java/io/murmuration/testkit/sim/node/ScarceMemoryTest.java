@@ -109,7 +109,7 @@ final class ScarceMemoryTest {
 
     @Test
     void aCommandWhoseReplyIsEvictedIsNotAppliedAgain() {
-        Machine<Entities<String>> machine = machine(FeatureLevel.PENDING_WORK);
+        Machine<Entities<String>> machine = machine(FeatureLevel.LATEST);
 
         applyTwenty(machine, 1, LARGE).commit(put(21, 1, 1, LARGE));
 

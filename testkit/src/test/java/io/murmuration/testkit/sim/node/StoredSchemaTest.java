@@ -63,6 +63,7 @@ class StoredSchemaTest {
     private static final Index<Member, Integer> LENGTH = MEMBERS.index("size", member -> member.mail.length());
 
     private LoneLeader leader;
+    private int level = FeatureLevel.LATEST;
 
     private static Index<Member, String> byMail(UnaryOperator<String> form) {
         return MEMBERS.index("mail", member -> form.apply(member.mail));
@@ -89,13 +90,13 @@ class StoredSchemaTest {
                         (room, book, meta) -> Applied.of(new Room(1)).schedule("end", Duration.ofDays(1), book));
     }
 
-    private void start(EntityBuilder<?> release, int level, int members) {
-        leader = new LoneLeader(release.build(), level);
+    private void start(EntityBuilder<?> release, int members) {
+        leader = LoneLeader.startingAt(level, release.build());
         IntStream.range(0, members).forEach(at -> join(at, "User" + at));
     }
 
-    private void startWithRooms(int level) {
-        start(teams(MEMBERS).kind("rooms", rooms()), level, 300);
+    private void startWithRooms() {
+        start(teams(MEMBERS).kind("rooms", rooms()), 300);
         IntStream.range(0, 300).forEach(at -> leader.ask(null, new Book("r" + at)));
     }
 
@@ -153,7 +154,7 @@ class StoredSchemaTest {
 
     @Test
     void aReleaseThatWouldMisreadTheDataIsRefusedWithARemedy() {
-        startWithRooms(FeatureLevel.LATEST);
+        startWithRooms();
 
         assertRefused(teams(PEOPLE).kind("rooms", rooms()), "The table members", ".formerly(\"members\")");
         assertRefused(teams(MEMBERS).kind("halls", rooms()), "The kind rooms", ".droppingKind(\"rooms\")");
@@ -166,7 +167,7 @@ class StoredSchemaTest {
 
     @Test
     void anAliasKeepsTheDataAndTheRollback() {
-        startWithRooms(FeatureLevel.LATEST);
+        startWithRooms();
         Table<Member> renamed = PEOPLE.formerly("members");
 
         deploy(teams(renamed).kind("halls", "rooms", rooms()));
@@ -181,7 +182,7 @@ class StoredSchemaTest {
     @Test
     void aReplicasStateEqualsThatOfTheSameFoldsElsewhere() {
         EntityBuilder<Team> release = teams(MEMBERS).index(MAIL);
-        start(release, FeatureLevel.LATEST, 0);
+        start(release, 0);
 
         assertThat(state()).isEqualTo(release.build().initial());
         join(1, "ann");
@@ -194,7 +195,7 @@ class StoredSchemaTest {
 
     @Test
     void aFoldWaitsUntilTheMembersDeclareItsNewTable() {
-        start(teamsWithoutRows(), FeatureLevel.LATEST, 0);
+        start(teamsWithoutRows(), 0);
         leader.restart(teams(MEMBERS).build());
         assertThat(leader.told).contains(new MachineRpc.Declares(List.of("/", "members"), true));
         assertThat(join(1, "a").toString()).contains("The table members is not declared on a majority");
@@ -221,7 +222,6 @@ class StoredSchemaTest {
                                                                 "end",
                                                                 Duration.ofSeconds(room.seats == 0 ? 1 : 1_000),
                                                                 book))),
-                FeatureLevel.LATEST,
                 0);
         leader.ask(null, new Book("r"));
 
@@ -236,7 +236,7 @@ class StoredSchemaTest {
 
     @Test
     void aTimerIsParkedWhileItsCommandHasAnotherKey() {
-        start(rooms(), FeatureLevel.LATEST, 0);
+        start(rooms(), 0);
         leader.ask(null, new Book("r"));
 
         deploy(Entities.startingFrom(new Room(0), Book.class, book -> "hall/" + book.room)
@@ -260,7 +260,6 @@ class StoredSchemaTest {
                         .table(PEOPLE)
                         .index(PEOPLE.index("mail", Member::mail))
                         .kind("rooms", rooms()),
-                FeatureLevel.LATEST,
                 1);
 
         deploy(teams(MEMBERS));
@@ -271,9 +270,10 @@ class StoredSchemaTest {
 
     @Test
     void undeclaredDataFromBeforeTheDescriptionIsKeptAndReported() {
-        startWithRooms(FeatureLevel.CHECKED_REPLAY);
+        level = FeatureLevel.CHECKED_REPLAY;
+        startWithRooms();
         deploy(teams(PEOPLE).kind("rooms", rooms()));
-        leader.commit(new Payload.MembersSet(leader.machine.members().withFeatureLevel(FeatureLevel.LATEST)));
+        leader.activate();
         leader.pass(1);
 
         deploy(teams(PEOPLE).kind("rooms", rooms()));
@@ -287,9 +287,10 @@ class StoredSchemaTest {
     @Test
     void theFirstDescriptionTakesOverABuildFromTheTimer() {
         Index<Member, String> added = MAIL.addedIn(1);
-        start(teams(MEMBERS).index(added).version(1), FeatureLevel.CHECKED_REPLAY, 3);
+        level = FeatureLevel.CHECKED_REPLAY;
+        start(teams(MEMBERS).index(added).version(1), 3);
         leader.commit(new Payload.MembersSet(leader.machine.members().withMachineVersion(1)));
-        leader.commit(new Payload.MembersSet(leader.machine.members().withFeatureLevel(FeatureLevel.LATEST)));
+        leader.activate();
         assertThat(leader.machine.managed().timers()).hasSize(1);
 
         leader.commit(new Payload.SchemaChanged(schema().description().text()));
@@ -301,9 +302,10 @@ class StoredSchemaTest {
 
     @Test
     void anAliasThatWasForgottenAtTheFirstDescriptionCanBeAdded() {
-        start(rooms().kind("teams", teams(MEMBERS)), FeatureLevel.CHECKED_REPLAY, 3);
+        level = FeatureLevel.CHECKED_REPLAY;
+        start(rooms().kind("teams", teams(MEMBERS)), 3);
         deploy(rooms().kind("squads", teams(MEMBERS)));
-        leader.commit(new Payload.MembersSet(leader.machine.members().withFeatureLevel(FeatureLevel.LATEST)));
+        leader.activate();
         leader.pass(1);
         StoredSchema mistaken = StoredSchema.read(table());
 
@@ -327,7 +329,6 @@ class StoredSchemaTest {
                                                 (room, book, meta) ->
                                                         Applied.of(new Room(1)).request("k", new Join("t", "a", "b")))
                                         .onAnswer(Join.class, (room, rows, join, answer, meta) -> Applied.of(room))),
-                FeatureLevel.LATEST,
                 0);
         leader.handler = effect -> new IllegalStateException("undelivered");
         leader.ask(null, new Book("r"));
@@ -342,7 +343,7 @@ class StoredSchemaTest {
 
     @Test
     void aTableThatAwaitsItsDropIsHashedWithoutItsTypeAndCanBeDeclaredAgain() {
-        start(teams(MEMBERS), FeatureLevel.LATEST, 3);
+        start(teams(MEMBERS), 3);
 
         leader.restart(teamsWithoutRows().droppingTable("members").build());
         assertThat(StoredSchema.read(table()).hasTypeOf("members")).isFalse();
@@ -354,7 +355,7 @@ class StoredSchemaTest {
 
     @Test
     void aDropWaitsForEveryMemberAndCannotBeRolledBack() {
-        startWithRooms(FeatureLevel.LATEST);
+        startWithRooms();
         leader.restart(teamsWithoutRows()
                 .droppingTable("members")
                 .droppingKind("rooms")
@@ -377,7 +378,7 @@ class StoredSchemaTest {
 
     @Test
     void anIndexIsBuiltOnceAllDeclareItAndAgainAfterARollback() {
-        start(teams(MEMBERS), FeatureLevel.LATEST, 300);
+        start(teams(MEMBERS), 300);
         MachineRpc.SchemaReport old = schema().report(leader.machine.applied().index(), false, "");
         leader.restart(teams(MEMBERS).index(MAIL).build());
         for (int second = 0; second < 10; second++) {
@@ -400,7 +401,7 @@ class StoredSchemaTest {
 
     @Test
     void aRowBlocksOnlyItsIndexUntilItIsCorrected() {
-        start(teams(MEMBERS), FeatureLevel.LATEST, 300);
+        start(teams(MEMBERS), 300);
         join(7, "x".repeat(2_000));
 
         deploy(teams(MEMBERS).index(MAIL).index(LENGTH));
@@ -418,7 +419,7 @@ class StoredSchemaTest {
 
     @Test
     void aBlockedBuildLogsNothingInAnIdleGroup() {
-        start(teams(MEMBERS), FeatureLevel.LATEST, 0);
+        start(teams(MEMBERS), 0);
         join(7, "x".repeat(2_000));
         deploy(teams(MEMBERS).index(MAIL));
         leader.pass(2_000);
@@ -432,7 +433,7 @@ class StoredSchemaTest {
 
     @Test
     void aBlockedBuildDoesNotReadADryRunCopyThatTheDiskHasOvertaken() {
-        start(teams(MEMBERS), FeatureLevel.LATEST, 0);
+        start(teams(MEMBERS), 0);
         join(7, "x".repeat(2_000));
         deploy(teams(MEMBERS).index(MAIL));
         leader.pass(2_000);
@@ -450,7 +451,7 @@ class StoredSchemaTest {
 
     @Test
     void anUnfinishedBuildIsCheckedToo() {
-        start(teams(MEMBERS), FeatureLevel.LATEST, 300);
+        start(teams(MEMBERS), 300);
         join(7, "x".repeat(2_000));
         deploy(teams(MEMBERS).index(MAIL));
         join(8, "Before the cursor");
@@ -465,7 +466,7 @@ class StoredSchemaTest {
 
     @Test
     void aWriteThatMissesItsOldEntryInvalidatesTheIndexUntilItIsRebuilt() {
-        start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 300);
+        start(teams(MEMBERS).index(MAIL), 300);
         deploy(teams(MEMBERS).index(LOWER));
 
         assertThat(join(7, "Ann")).isInstanceOf(Payload.Proposed.class);
@@ -483,7 +484,7 @@ class StoredSchemaTest {
 
     @Test
     void aWriteThatMissesItsOldEntryIsLeftToAVoterThatMatches() {
-        start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 300);
+        start(teams(MEMBERS).index(MAIL), 300);
         deploy(teams(MEMBERS).index(LOWER));
         VoterTypes voters = new VoterTypes(
                 List.of(), List.of(), false, true, true, List.of(), false, Map.of("n2", 1, "n3", 0), List.of());
@@ -503,7 +504,7 @@ class StoredSchemaTest {
 
     @Test
     void aFoldCannotReadAMismatchedIndexBeforeItsInvalidationIsLogged() {
-        start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 3);
+        start(teams(MEMBERS).index(MAIL), 3);
         deploy(reading(LOWER).index(LOWER));
         var _ = new LoneMachine(leader.machine);
 
@@ -512,7 +513,7 @@ class StoredSchemaTest {
 
     @Test
     void aFunctionThatFailsInACommittedStepMarksOnlyItsIndex() {
-        start(teams(MEMBERS), FeatureLevel.LATEST, 3);
+        start(teams(MEMBERS), 3);
         deploy(teams(MEMBERS).index(byMail(mail -> {
             throw new StackOverflowError();
         })));
@@ -551,7 +552,7 @@ class StoredSchemaTest {
     void whatAFoldSurvivesAnIndexFunctionSurvivesToo() {
         for (Throwable thrown : survivable()) {
             Index<Member, String> throwing = byMail(mail -> sneak(thrown));
-            start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 3);
+            start(teams(MEMBERS).index(MAIL), 3);
             ReplicaSchema followed = leader.follower(
                             teams(MEMBERS).index(throwing).build())
                     .appliedState()
@@ -569,7 +570,6 @@ class StoredSchemaTest {
                                     Join.class,
                                     (team, join, meta) ->
                                             Applied.of(new Team(sneak(thrown).length()))),
-                    FeatureLevel.LATEST,
                     0);
             assertThat(join(9, "Ann")).isInstanceOf(Payload.Aborted.class);
         }
@@ -577,7 +577,7 @@ class StoredSchemaTest {
 
     @Test
     void aFollowerWithoutAnIndexAppliesTheFoldsThatHaveReadIt() {
-        start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 3);
+        start(teams(MEMBERS).index(MAIL), 3);
         deploy(reading(MAIL).index(MAIL));
         join(9, "User1");
 
@@ -589,7 +589,7 @@ class StoredSchemaTest {
 
     @Test
     void aFollowerWithAnotherFunctionRefusesTheLoggedEntries() {
-        start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 3);
+        start(teams(MEMBERS).index(MAIL), 3);
 
         Entities<?> same = (Entities<?>)
                 leader.follower(teams(MEMBERS).index(MAIL).build()).state();
@@ -625,7 +625,7 @@ class StoredSchemaTest {
 
     /** Each member builds the index over the address User0 with its own function, and then the leader changes it. */
     private void assertNoticed(String mail, Index<Member, String> ofFollower) {
-        start(leavable(), FeatureLevel.LATEST, 1);
+        start(leavable(), 1);
         deploy(leavable().index(MAIL));
         assertThat(count(MAIL.all())).isOne();
         assertThat(followerDistrusts(ofFollower)).isFalse();
@@ -646,7 +646,7 @@ class StoredSchemaTest {
 
     @Test
     void aFollowerNoticesThatAResultKeepsAnEntryThatItWouldMoveOrDelete() {
-        start(teams(MEMBERS).index(LOWER), FeatureLevel.LATEST, 0);
+        start(teams(MEMBERS).index(LOWER), 0);
         join(0, "ann");
         assertThat(followerDistrusts(MAIL)).isFalse();
         join(0, "Ann");
@@ -671,7 +671,7 @@ class StoredSchemaTest {
 
     @Test
     void aFollowerThatHasBuiltOtherEntriesIgnoresTheLeadersLengths() {
-        start(leavable(), FeatureLevel.LATEST, 1);
+        start(leavable(), 1);
         deploy(leavable().index(MAIL));
         join(0, "user0");
         assertFollowerKnowsWhatItReplaces(leavable().index(LOWER));
@@ -679,8 +679,9 @@ class StoredSchemaTest {
 
     @Test
     void aFollowerThatHadOtherCellsBeforeTheFirstResultIgnoresTheLeadersLengths() {
-        start(leavable().index(MAIL), FeatureLevel.CHECKED_REPLAY, 1);
-        leader.commit(new Payload.MembersSet(leader.machine.members().withFeatureLevel(FeatureLevel.LATEST)));
+        level = FeatureLevel.CHECKED_REPLAY;
+        start(leavable().index(MAIL), 1);
+        leader.activate();
         leader.pass(1);
         join(0, "user0");
         assertFollowerKnowsWhatItReplaces(leavable().index(LOWER));
@@ -694,7 +695,7 @@ class StoredSchemaTest {
 
     @Test
     void aReleaseThatWouldMisreadALoggedResultIsRefused() {
-        start(teams(MEMBERS), FeatureLevel.LATEST, 1);
+        start(teams(MEMBERS), 1);
 
         assertThatThrownBy(() -> leader.follower(teams(PEOPLE).build())).hasMessageContaining(".formerly(");
         assertThatThrownBy(() -> leader.follower(teamsWithoutRows()
@@ -708,7 +709,7 @@ class StoredSchemaTest {
 
     @Test
     void aTableThatIsEmptyAtTheEndOfTheReplayDoesNotBlockARollback() {
-        start(teams(MEMBERS), FeatureLevel.LATEST, 1);
+        start(teams(MEMBERS), 1);
         leader.commit(new Payload.NoOp()); // The replay must not end at the write, which has its own check.
         assertThatThrownBy(() -> leader.follower(teamsWithoutRows().build(), true))
                 .hasMessageContaining("is stored");
@@ -724,7 +725,7 @@ class StoredSchemaTest {
 
     @Test
     void aMismatchThatAQueryMeetsInvalidatesTheIndexBeforeAnyScan() {
-        start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 3);
+        start(teams(MEMBERS).index(MAIL), 3);
         deploy(teams(MEMBERS).index(LOWER));
 
         assertThatThrownBy(() -> count(LOWER.all())).hasMessageContaining("does not match");
@@ -744,7 +745,7 @@ class StoredSchemaTest {
 
     @Test
     void aFollowerRefusesARequestsRowDuringABuildAsTheLeaderDoes() {
-        start(teams(MEMBERS), FeatureLevel.LATEST, 0);
+        start(teams(MEMBERS), 0);
         join(1, "x".repeat(2_000));
         deploy(teams(MEMBERS).index(MAIL).onAnswer(Join.class, (team, rows, join, answer, meta) -> Applied.of(team)));
         var request = new Request<>(LoneLeader.ID, "", "other", "key", new Join("team", "a", "y".repeat(2_000)));
@@ -758,7 +759,7 @@ class StoredSchemaTest {
 
     @Test
     void aTableThatAwaitsItsDropLosesRowsOnlyWithTheirOwnEntity() {
-        start(teams(MEMBERS).kind("rooms", rooms()), FeatureLevel.LATEST, 1);
+        start(teams(MEMBERS).kind("rooms", rooms()), 1);
         var closing = Entities.startingFrom(new Room(0), Book.class, Book::room)
                 .on(Book.class, (room, book, meta) -> Applied.of(room).delete())
                 .droppingTable("members");
@@ -775,7 +776,7 @@ class StoredSchemaTest {
 
     @Test
     void onlyAShardRefusesToRenameAnEmptyTable() {
-        start(teams(MEMBERS), FeatureLevel.LATEST, 0);
+        start(teams(MEMBERS), 0);
         StoredSchema before = StoredSchema.read(table());
         deploy(teams(PEOPLE));
 
@@ -788,7 +789,7 @@ class StoredSchemaTest {
         List<Integer> calls = new ArrayList<>();
         for (int rows : List.of(200, 2_000)) {
             List<String> seen = new ArrayList<>();
-            start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, rows);
+            start(teams(MEMBERS).index(MAIL), rows);
             deploy(teams(MEMBERS).index(byMail(mail -> seen.add(mail) && mail.equals("User1500") ? "rare" : mail)));
             var _ = new LoneMachine(leader.machine);
             calls.add(seen.size());

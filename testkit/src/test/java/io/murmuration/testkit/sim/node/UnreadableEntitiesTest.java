@@ -37,7 +37,6 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
@@ -315,17 +314,6 @@ final class UnreadableEntitiesTest {
     }
 
     @Test
-    void resultsNameNoReleaseWhileARollbackIsPossible() {
-        members = Members.voting(List.of(LEADER, FOLLOWER)).withFeatureLevel(FeatureLevel.LOGGED_RESULTS);
-        Image<?> image = image(100, key -> false);
-        Member own = new Member("g", LEADER, STRICT, image, new EntityScans());
-        List<Entry> log = List.of(own.describe(), own.commit(put(102, "k0", 2)));
-        decodedByAStart(STRICT, image, List.of());
-
-        assertThat(decodedByAStart(STRICT, image, log)).isEqualTo(200);
-    }
-
-    @Test
     void onlyASnapshotWithoutResultsOfAnotherReleaseIsNoted() {
         for (int release : new int[] {STRICT, LENIENT}) {
             Image<?> image = image(100, key -> false);
@@ -455,79 +443,12 @@ final class UnreadableEntitiesTest {
     }
 
     @Test
-    void theLeaderRefusesOnlyWhatAFollowerCannotRead() {
-        foldOnAllMembers();
-        Image<?> image = image(2, "k0"::equals);
-        Member leader = leader(image);
-        follower(STRICT, image);
-        pass(30_000);
-
-        assertThat(leader.decide(put(3, "k0", 1)))
-                .isInstanceOf(Payload.Aborted.class)
-                .asString()
-                .contains("The entity k0 cannot be read by the release on n2.");
-        assertThat(leader.decide(put(3, "k1", 1))).isInstanceOf(Payload.Proposed.class);
-        assertThat(leader.decide(new Entry(new EntryId(3, 1), 5_000, new Payload.Tick())))
-                .isInstanceOfSatisfying(
-                        Payload.Held.class, held -> assertThat(held.hold()).isInstanceOf(ManagedState.SetAside.class));
-    }
-
-    @Test
-    void aReportDoesNotAffectACommittedCommand() {
-        foldOnAllMembers();
-        Image<?> image = image(1, key -> true);
-        Member leader = leader(image);
-        follower(STRICT, image);
-        pass(100);
-        assertThat(leader.refuses("k0")).isTrue();
-
-        leader.driver.receive(new MachineMessage.Committed(List.of(put(2, "k0", 7)), false));
-
-        assertThat(leader.core.state().find("k0")).contains(new Value(7));
-    }
-
-    @Test
-    void theLeaderAcceptsTheEntityAgainAfterARollback() {
-        foldOnAllMembers();
-        Image<?> image = image(1, key -> true);
-        Member leader = leader(image);
-        Member upgraded = follower(STRICT, image);
-        pass(100);
-        assertThat(leader.refuses("k0")).isTrue();
-
-        upgraded.stop();
-        follower(LENIENT, image);
-        pass(10_000);
-
-        assertThat(leader.refuses("k0")).isFalse();
-    }
-
-    @Test
-    void aLeaderOfLevelSevenStillGetsTheKeysAndTheirWithdrawal() {
-        members = Members.voting(List.of(LEADER, FOLLOWER)).withFeatureLevel(FeatureLevel.LOGGED_RESULTS);
-        Image<?> image = image(1, key -> true);
-        Entry description = leader(image).describe();
-        Member upgraded = follower(STRICT, image);
-        pass(100);
-        assertThat(upgraded.sent).contains(new MachineRpc.CannotRead(List.of("k0")));
-
-        upgraded.stop();
-        Member rolledBack = follower(LENIENT, image);
-        rolledBack.driver.receive(new MachineMessage.Committed(List.of(description), false));
-        pass(200);
-
-        assertThat(rolledBack.sent).contains(new MachineRpc.CannotRead(List.of()));
-    }
-
-    @Test
-    void anEntityBeyondTheBoundIsReportedFromItsFirstFailureOn() {
-        foldOnAllMembers();
+    void anOldEntryOfAnUnreadableEntityHoldsTheRolloutUntilASnapshotIsScanned() {
+        members = members.withFeatureLevel(FeatureLevel.CHECKED_REPLAY);
         Image<?> image = image(3_000, key -> true);
-        Member leader = leader(image);
         Member follower = follower(STRICT, image);
         pass(100);
         assertThat(follower.finding()).contains("count 3,000,");
-        assertThat(leader.refuses("k999")).isFalse();
 
         assertThatThrownBy(() ->
                         follower.driver.receive(new MachineMessage.Committed(List.of(put(3_001, "k999", -1)), false)))
@@ -535,26 +456,21 @@ final class UnreadableEntitiesTest {
                         FoldFailed.class,
                         failure -> assertThat(failure.needsSnapshot(folds.options(), members, "n2"))
                                 .isTrue());
-        assertThat(leader.refuses("k999")).isTrue();
 
         follower.stop();
         assertThat(followersNode.running()).as("until its restart").containsExactly("g");
         Member downloading = follower(STRICT, null);
         pass(30_000);
         assertThat(followersNode.running()).as("without a state").containsExactly("g");
-        assertThat(leader.refuses("k999")).isTrue();
 
         downloading.driver.receive(new MachineMessage.Restore(downloading.own(image(3_001, key -> true))));
         pass(30_000);
         assertThat(followersNode.running()).isEmpty();
-        assertThat(leader.refuses("k999")).isTrue();
     }
 
     @Test
-    void aSnapshotWithTheRepairedEntityEndsTheReport() {
-        foldOnAllMembers();
+    void aSnapshotWithTheRepairedEntityEndsTheFinding() {
         Image<?> image = image(1, key -> true);
-        Member leader = leader(image);
         Member follower = follower(STRICT, image);
         pass(100);
 
@@ -562,19 +478,6 @@ final class UnreadableEntitiesTest {
         pass(11_000);
 
         assertThat(follower.finding()).isEmpty();
-        assertThat(leader.refuses("k0")).isFalse();
-    }
-
-    @Test
-    void noReportIsSentWhileAMemberMayRunAnOlderBuild() {
-        members = Members.voting(List.of(LEADER, FOLLOWER)).withFeatureLevel(FeatureLevel.PENDING_WORK);
-        Image<?> image = image(1, key -> true);
-        Member leader = leader(image);
-        Member follower = follower(STRICT, image);
-        pass(2_000);
-
-        assertThat(follower.finding()).contains("k0");
-        assertThat(leader.refuses("k0")).isFalse();
     }
 
     @Test
@@ -620,17 +523,15 @@ final class UnreadableEntitiesTest {
     }
 
     @Test
-    void noMemberHoldsUpAnEntityOnceResultsAreLogged() {
-        members = Members.voting(List.of(LEADER, FOLLOWER)).withFeatureLevel(FeatureLevel.LOGGED_RESULTS);
+    void aFollowerHoldsUpNoEntity() {
         Image<?> image = image(1, key -> true);
         Member leader = leader(image);
-        follower(STRICT, image);
-        pass(100);
-        assertThat(leader.refuses("k0")).isTrue();
-
         leader.describe();
+        Member follower = follower(STRICT, image);
+
         pass(2_000);
 
+        assertThat(follower.finding()).contains("k0");
         assertThat(leader.refuses("k0")).isFalse();
     }
 
@@ -672,7 +573,6 @@ final class UnreadableEntitiesTest {
 
     @Test
     void aTimerThatIsSetAsideStillCountsAsUnreadable() {
-        foldOnAllMembers();
         Member follower = follower(STRICT, image(1, key -> true, UNREADABLE_TIMER));
         Payload held = new Payload.Held(new Payload.Tick(), new ManagedState.SetAside("it cannot be read"));
         pass(200);
@@ -684,10 +584,6 @@ final class UnreadableEntitiesTest {
         assertThat(follower.values().timers()).isOne();
         pass(3_000);
         assertThat(follower.values().timers()).isOne();
-    }
-
-    private void foldOnAllMembers() {
-        members = Members.voting(List.of(LEADER, FOLLOWER)).withFeatureLevel(FeatureLevel.CHECKED_REPLAY);
     }
 
     /** The state after one command for each of the entities k0, k1 and so on. */
@@ -751,7 +647,6 @@ final class UnreadableEntitiesTest {
         final Machine<Entities<Value>> core;
         final MachineDriver driver;
         final List<LogMessage> toLog = new ArrayList<>();
-        final List<Object> sent = new ArrayList<>();
         private final Codec release;
         private final @Nullable SimTableFiles files;
         private final ArrayDeque<MachineMessage> mailbox = new ArrayDeque<>();
@@ -894,7 +789,6 @@ final class UnreadableEntitiesTest {
 
         @Override
         public void send(Endpoint endpoint, String node, Wire wire) {
-            sent.add(wire.body());
             running.stream()
                     .filter(member -> member.core.blueprint().self().node().equals(node))
                     .forEach(member -> member.toMachine(wire));

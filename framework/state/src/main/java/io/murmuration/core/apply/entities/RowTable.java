@@ -52,21 +52,16 @@ public final class RowTable implements Cells, StoredRows {
     /**
      * What a table tells the leader during dry runs.
      *
-     * @param beforeRead receives the name of each entity and row that is used, and may refuse it
-     * @param relations likewise for each table and further kind
+     * @param relations receives the name of each table and further kind that is used, and may refuse it
      * @param rollbacks receives the sentences of {@link Cells#warnUnlessAnswered}
      */
-    public record Guard(
-            Consumer<String> beforeRead,
-            Consumer<String> relations,
-            Consumer<String> warnings,
-            Consumer<String> rollbacks) {
-        public Guard(Consumer<String> beforeRead, Consumer<String> relations, Consumer<String> warnings) {
-            this(beforeRead, relations, warnings, any -> {});
+    public record Guard(Consumer<String> relations, Consumer<String> warnings, Consumer<String> rollbacks) {
+        public Guard(Consumer<String> relations, Consumer<String> warnings) {
+            this(relations, warnings, any -> {});
         }
 
         public Guard withRollbacks(Consumer<String> listener) {
-            return new Guard(beforeRead, relations, warnings, listener);
+            return new Guard(relations, warnings, listener);
         }
     }
 
@@ -328,9 +323,6 @@ public final class RowTable implements Cells, StoredRows {
     }
 
     private Slot slot(String text, byte[] key, byte[] value) {
-        if (context.guard() != null) {
-            context.guard().beforeRead().accept(text);
-        }
         used(value);
         return new Slot() {
             @Override
@@ -393,9 +385,6 @@ public final class RowTable implements Cells, StoredRows {
                 return new String(stored, UTF_8);
             }
             String name = CellKeys.describe(key);
-            if (context.guard() != null) {
-                context.guard().beforeRead().accept(name);
-            }
             used(stored);
             return decode(key, name, stored);
         }

@@ -1,6 +1,6 @@
 package io.murmuration.core.apply.feed;
 
-import io.murmuration.core.apply.LevelRules;
+import io.murmuration.core.apply.ReplayRules;
 import io.murmuration.core.apply.feed.FeedQuery.Presence;
 import io.murmuration.core.apply.rows.RowInput;
 import io.murmuration.core.apply.rows.RowOutput;
@@ -237,7 +237,7 @@ public final class FeedRows {
                 : declaredBytes;
     }
 
-    public void publish(String key, Encoded value, Meta meta, LevelRules rules) {
+    public void publish(String key, Encoded value, Meta meta, ReplayRules rules) {
         boolean tagged = rules.tagsOffsets();
         long elapsed = meta.elapsed().toMillis();
         firstMillis = count() == 0 ? elapsed : firstMillis;

@@ -12,7 +12,6 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.text.Printable;
-import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.HandledRejections;
 import io.murmuration.machine.internal.IndexNotReady;
 import io.murmuration.machine.internal.InvalidKeys;
@@ -103,11 +102,11 @@ final class Admission {
                                 next.entry().id().term()),
                 (next, change, conditions) ->
                         isProposed(next) ? growth.checkCommand(state, next.keyed(), change) : null,
-                (next, change, conditions) -> checkSent(next, change),
+                (next, change, conditions) -> checkSent(change),
                 (next, change, conditions) -> backlog.check(next, change),
                 (next, change, conditions) -> isProposed(next) ? null : growth.checkWork(state, next, change),
                 (next, change, conditions) -> disk.check(next, change),
-                (next, change, conditions) -> checkFormats(next, change),
+                (next, change, conditions) -> checkEvents(next, change),
                 (next, change, conditions) -> conditions.releases().check(next, change));
     }
 
@@ -158,7 +157,7 @@ final class Admission {
                         + " room for another. Retry when older keys have expired, or change retainingKeys.",
                 keys.count());
         ManagedState.Key oldest = keys.oldest();
-        if (oldest != null && state.rules().statesKeyExpiry()) {
+        if (oldest != null) {
             long age = next.time().elapsedMillis() - oldest.elapsedMillis();
             why = RefusalCause.withDelay(why, keys.retention().millis() - age);
         }
@@ -184,7 +183,7 @@ final class Admission {
 
     /** Refuses a timer or an effect's result with an invalid key, because no caller would see its rejection. */
     private @Nullable Refusal checkResult(PreparedEntry next, Change change) {
-        if (!state.rules().keepsWork() || !InvalidKeys.isRefusal(change.fold().result())) {
+        if (!InvalidKeys.isRefusal(change.fold().result())) {
             return null;
         }
         String why = Objects.requireNonNull(change.fold().result().reason());
@@ -194,34 +193,19 @@ final class Admission {
         return new Refusal(FailureCause.INVALID_KEY, why, change.command().manifest(), Refusals.of(why), "");
     }
 
-    private @Nullable Refusal checkSent(PreparedEntry next, Change change) {
-        if (next.timer() != null && !state.rules().holdsTimers()) {
-            return null; // A timer that cannot be set aside would be lost.
-        }
+    private @Nullable Refusal checkSent(Change change) {
         String why = sent.whyTooLarge(change.actions(), blueprint.codec());
         return why == null ? null : new Refusal(FailureCause.SENT_TOO_LARGE, why, "", new SentTooLarge(why), "");
     }
 
-    private @Nullable Refusal checkFormats(PreparedEntry next, Change change) {
-        String why = EventLimits.whyRefused(change.actions(), state.rules().allowsEvents());
-        boolean ofSize = why != null && state.rules().allowsEvents();
-        // A member that is rolled back would take any other cell for an entity.
-        if (why == null
-                && !state.rules().storesRows()
-                && !change.edits().isEmpty()
-                && change.edits().stream().anyMatch(edit -> !CellKeys.isOfFirstKind(edit.key()))) {
-            why = "Kinds, tables, indices and requests need feature level 6. Upgrade all members,"
-                    + " and let them activate it.";
-        }
+    private @Nullable Refusal checkEvents(PreparedEntry next, Change change) {
+        String why = EventLimits.whyRefused(change.actions());
         return why == null
                 ? null
                 : refusalOf(
                         next,
                         FoldFailed.threw(
-                                blueprint.group(),
-                                next.index(),
-                                change.fold().command(),
-                                ofSize ? Refusals.ofSize(why) : Refusals.of(why)));
+                                blueprint.group(), next.index(), change.fold().command(), Refusals.ofSize(why)));
     }
 
     /** Finds the cause of a failed evaluation. */
@@ -242,9 +226,7 @@ final class Admission {
                 thrown instanceof OutOfMemoryError || (thrown instanceof LinkageError && state.logsResults());
         boolean handled =
                 (blueprint.machine().options().rejectsOnException() && !unexpected) || thrown instanceof EntityRefused;
-        String unreadable = (handled || state.logsResults())
-                        && next.timer() != null
-                        && state.rules().holdsTimers()
+        String unreadable = (handled || state.logsResults()) && next.timer() != null
                 ? UnreadableValues.whyNot(next.timer(), blueprint.machine(), blueprint.codec())
                 : null;
         if (unreadable != null) {
@@ -257,7 +239,7 @@ final class Admission {
         }
         String why = ReplyLimits.truncated(
                 "The fold for " + failure.command() + " threw " + FoldFailed.describe(thrown) + ".");
-        if (thrown.getCause() instanceof IndexNotReady building && state.rules().keepsWork()) {
+        if (thrown.getCause() instanceof IndexNotReady building) {
             return new Refusal(FailureCause.INDEX_NOT_READY, why, failure).awaiting(building.awaited());
         }
         if (state.logsResults() && failure.unreadableEntity() != null) {
@@ -286,7 +268,7 @@ final class Admission {
     record Ruling(Refusal refusal, RefusalOutcome outcome) {}
 
     Ruling ruleOn(PreparedEntry next, Refusal refusal) {
-        RefusalOutcome outcome = refusal.cause().outcomeFor(Origin.of(next, sent, blueprint.codec()), state.rules());
+        RefusalOutcome outcome = refusal.cause().outcomeFor(Origin.of(next, sent, blueprint.codec()));
         if (outcome == RefusalOutcome.REFUSED && refusal.cause().isOfSize()) {
             // No results are logged, or even the refusal is too large to send.
             return new Ruling(refusal, RefusalOutcome.RETRIED);

@@ -54,7 +54,7 @@ final class BacklogCheck {
         }
         limit = shares.limit();
         wholeLimit = shares.wholeLimit();
-        if (next.timer() != null && state.rules().holdsTimers()) {
+        if (next.timer() != null) {
             String queue = queueFor(next.timer(), change);
             return queue == null ? null : new Refusal(FailureCause.BACKLOG_FULL, "", "", null, queue);
         }
@@ -95,10 +95,6 @@ final class BacklogCheck {
         if (!(change.fold().command() instanceof Relayed<?> relayed)) {
             String why = whyFull(change.actions(), this::whyFullForCaller);
             return why != null && passesUnavailableReceivers(change.actions()) ? null : why;
-        }
-        // A node that is rolled back to 0.2.0 could not decode it, and does not decode an aborted command.
-        if (relayed.senderFill() > 0 && !state.rules().logsSenderFill()) {
-            return "the backlog of its sender is full.";
         }
         return whyFull(
                 change.actions(), queue -> effects().whyFullForRelayed(queue, limit, declared, relayed.senderFill()));

@@ -12,7 +12,6 @@ import io.murmuration.core.apply.tables.EffectBacklog;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Payload.EffectCompleted.Note;
@@ -42,9 +41,6 @@ import org.jspecify.annotations.Nullable;
  * {@link Receivers} schedules them. Partitions take turns, and none gets the last eighth of the concurrency for itself.
  */
 final class Deliveries {
-    /** One attempt in this many does not say how full the backlog is, which a receiver below level 4 refuses. */
-    private static final int PLAIN_ATTEMPT_EVERY = 4;
-
     /**
      * Begins the name of the handler slots, the account and the window's part for partitions that use little of them.
      */
@@ -495,7 +491,7 @@ final class Deliveries {
 
     /** A decision about all effects ends the backoff of those that have had no attempt, as one about each would. */
     private void followDecision(long now) {
-        Verdict decided = state.rules().storesHold() ? state.managed().outcomes.standing() : Verdict.ASK;
+        Verdict decided = state.managed().outcomes.standing();
         if (decided != standing) {
             standing = decided;
             retries.stream().filter(head -> head.attempts == 0).forEach(fresh::add);
@@ -526,8 +522,7 @@ final class Deliveries {
     /** Returns true unless the effect is to be delivered. After a restore, its receiver may have it already. */
     private boolean repeatsListed(Head head, long now) {
         ListedOutcomes outcomes = state.managed().outcomes;
-        ManagedState.Effect effect =
-                state.rules().storesHold() && outcomes.isActive() ? backlog().first(head.queue) : null;
+        ManagedState.Effect effect = outcomes.isActive() ? backlog().first(head.queue) : null;
         ListedOutcomes.Match match = effect == null ? null : outcomes.match(effect);
         if (effect == null || match == null || match.verdict() == Verdict.DELIVER || isSent(effect)) {
             return false;
@@ -679,11 +674,10 @@ final class Deliveries {
         head.attempts = Math.min(head.attempts, Integer.MAX_VALUE - 1) + 1;
         head.attempt = ++attempts;
         head.deadline = Deadline.after(now, limits.timeoutNanos());
-        long fill = head.receiver == null || head.attempts % PLAIN_ATTEMPT_EVERY == 1
-                ? 0
-                : backlog().fill(head.queue, shares.limit());
+        // The first attempt claims no extra room, so that a receiver at its limit slows the sender down.
+        long fill = head.receiver == null || head.attempts == 1 ? 0 : backlog().fill(head.queue, shares.limit());
         head.fill = fill > EffectBacklog.FULL ? fill : 0;
-        if (head.receiver != null && state.rules().storesHold()) {
+        if (head.receiver != null) {
             head.origin = state.managed().outcomes.originOf(Objects.requireNonNull(head.effect));
         }
         running.put(head.attempt, head);
@@ -705,13 +699,11 @@ final class Deliveries {
         head.succeeded = true;
         holdingUp.remove(head);
         failing.remove(head);
-        boolean logsSources = state.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS;
-        return new Payload.EffectCompleted(
-                head.queue, head.id, result, logsSources ? receiver : null, noteOn(head, result, givenUp));
+        return new Payload.EffectCompleted(head.queue, head.id, result, receiver, noteOn(head, result, givenUp));
     }
 
     private Note noteOn(Head head, @Nullable Encoded result, boolean givenUp) {
-        if (result == null || !state.rules().storesHold()) {
+        if (result == null) {
             return Note.NONE;
         } else if (givenUp) {
             return Note.GIVEN_UP;

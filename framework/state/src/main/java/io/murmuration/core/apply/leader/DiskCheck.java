@@ -92,8 +92,8 @@ public final class DiskCheck {
         boolean exhausted = shortage.level() == DiskLevel.EXHAUSTED;
         boolean hasCaller =
                 next.payload() instanceof Payload.Proposed && !(change.fold().command() instanceof Relayed<?>);
-        // Accepted work may use the reserve. At older levels, a timer would not resume by itself.
-        if (!hasCaller && !(exhausted && state.rules().keepsWork())) {
+        // Accepted work may use the reserve.
+        if (!hasCaller && !exhausted) {
             return false;
         }
         long values = valueGrowth(change);

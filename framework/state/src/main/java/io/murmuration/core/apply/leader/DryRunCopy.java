@@ -39,7 +39,7 @@ public final class DryRunCopy {
         try {
             boolean mutable = !codec.isImmutable(original);
             AppliedState<?> copy = rest.get();
-            if (mutable && copy.schema() != null && copy.rules().storesSchema()) {
+            if (mutable && copy.schema() != null) {
                 // Only a wrapper can be mutable, and the Evaluator copies that for each fold.
                 copy.replaceState(original);
             } else {

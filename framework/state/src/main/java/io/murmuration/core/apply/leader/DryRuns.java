@@ -122,9 +122,7 @@ final class DryRuns {
 
     void copied(DryRunCopy result) {
         copying = false;
-        if (result.failure != null
-                && committed.schema() != null
-                && committed.rules().storesSchema()) {
+        if (result.failure != null && committed.schema() != null) {
             // No command can be logged without its result, so another member must lead.
             throw result.failure instanceof TableFailed disk
                     ? disk
@@ -328,7 +326,7 @@ final class DryRuns {
     private void report(SpeculativeState.Decision decision) {
         Refusal refusal = decision.refusal();
         PreparedEntry entry = decision.entry();
-        RefusalLog.report(decision, latest().rules(), port);
+        RefusalLog.report(decision, port);
         if (decision.outcome() == RefusalOutcome.RETRIED
                 && entry.payload() instanceof Payload.EffectCompleted completed) {
             resultRefused.accept(completed, refusal);

@@ -17,7 +17,7 @@ final class EventLimits {
     private EventLimits() {}
 
     /** Says why a fold with these actions is refused, or returns null. */
-    static @Nullable String whyRefused(List<ManagedTables.Prepared> actions, boolean activated) {
+    static @Nullable String whyRefused(List<ManagedTables.Prepared> actions) {
         long total = 0;
         for (ManagedTables.Prepared each : actions) {
             if (each.value() != null && each.action() instanceof Action.Publish published) {
@@ -40,8 +40,6 @@ final class EventLimits {
                     total,
                     FOLD_BYTES_MAX);
         }
-        return total == 0 || activated
-                ? null
-                : "Events need feature level 6. Upgrade all members, and let them activate it.";
+        return null;
     }
 }

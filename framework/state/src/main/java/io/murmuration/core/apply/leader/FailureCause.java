@@ -1,17 +1,14 @@
 package io.murmuration.core.apply.leader;
 
-import static io.murmuration.core.apply.leader.RefusalOutcome.DROPPED;
 import static io.murmuration.core.apply.leader.RefusalOutcome.EXEMPT;
 import static io.murmuration.core.apply.leader.RefusalOutcome.FAILED;
 import static io.murmuration.core.apply.leader.RefusalOutcome.OVERLOADED;
 import static io.murmuration.core.apply.leader.RefusalOutcome.PARKED;
-import static io.murmuration.core.apply.leader.RefusalOutcome.POSTPONED;
 import static io.murmuration.core.apply.leader.RefusalOutcome.REFUSED;
 import static io.murmuration.core.apply.leader.RefusalOutcome.RETRIED;
 import static io.murmuration.core.apply.leader.RefusalOutcome.SET_ASIDE;
 import static io.murmuration.core.apply.leader.RefusalOutcome.STOPS;
 
-import io.murmuration.core.apply.LevelRules;
 import java.util.List;
 
 /** Why the leader does not apply a command, and the table of what then happens to it. */
@@ -33,7 +30,7 @@ public enum FailureCause {
     UNREADABLE(EXEMPT, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
     /** No voter can read an entity or row. The idempotency key stays free for another release. */
     UNREADABLE_ENTITY(FAILED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
-    /** An entity, a row or an event cannot be stored. Without logged results, also the above. */
+    /** An entity, a row or an event cannot be stored. In the test kit, also the above. */
     BAD_VALUE(FAILED, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
     /** What the fold reads, writes or publishes exceeds a limit in bytes. */
     TOO_LARGE(FAILED, SET_ASIDE, RETRIED, RETRIED, REFUSED, RETRIED),
@@ -59,24 +56,9 @@ public enum FailureCause {
         this.outcomes = List.of(outcomes);
     }
 
-    /** The outcome at the highest feature level. */
     @SuppressWarnings("EnumOrdinal") // the order of the columns
     public RefusalOutcome outcomeFor(Origin origin) {
         return outcomes.get(origin.ordinal());
-    }
-
-    RefusalOutcome outcomeFor(Origin origin, LevelRules rules) {
-        RefusalOutcome outcome = outcomeFor(origin);
-        if (origin == Origin.TIMER && !rules.holdsTimers()) {
-            return outcome == PARKED ? POSTPONED : outcome == SET_ASIDE ? DROPPED : outcome;
-        }
-        if (rules.keepsWork()) {
-            return outcome;
-        }
-        if (this == FOLD_THREW && outcome == SET_ASIDE) {
-            return DROPPED;
-        }
-        return this == NO_MEMORY && outcome == PARKED ? SET_ASIDE : outcome;
     }
 
     /** Whether a program may cause it routinely, so that setting its work aside may add only a limited amount. */

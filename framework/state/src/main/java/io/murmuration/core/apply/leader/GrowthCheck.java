@@ -97,9 +97,8 @@ public final class GrowthCheck {
         boolean builds = change.fold().command() == Maintenance.INDEX;
         String why = null;
         if (builds || room.isOverfull()) {
-            // At older levels, a timer would not resume by itself, so only rows hold it up.
             if (!addsRows) {
-                growth = before.rules().keepsWork() ? growth + written - freedBy(next, change, before.managed()) : 0;
+                growth += written - freedBy(next, change, before.managed());
             }
             why = growth <= 0 ? null : room.growTo(HeapData.of(before) + growth);
         }

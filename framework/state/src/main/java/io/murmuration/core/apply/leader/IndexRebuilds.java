@@ -21,9 +21,6 @@ record IndexRebuilds(AppliedState<?> state, ReplicaSchema schema, SchemaReports 
 
     /** The indices that wait for all members to have this node's release. */
     List<String> awaited(long now) {
-        if (!state.rules().storesDigests()) {
-            return List.of();
-        }
         IndexStates indices = schema.indices();
         Set<String> broken = new TreeSet<>(indices.problems().keySet());
         broken.removeAll(indices.maintained().keySet());
@@ -37,9 +34,6 @@ record IndexRebuilds(AppliedState<?> state, ReplicaSchema schema, SchemaReports 
     /** Returns the entry to append, or null. */
     @Nullable
     SchemaChange next(List<String> awaited, long now) {
-        if (!state.rules().storesDigests()) {
-            return null;
-        }
         Map<String, String> stored = schema.digests().members();
         if (awaited.isEmpty() && stored.isEmpty()) {
             return null;

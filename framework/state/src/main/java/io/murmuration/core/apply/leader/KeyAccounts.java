@@ -39,7 +39,6 @@ final class KeyAccounts {
         if (keyed == null
                 || !rule.isDeclared()
                 || next.command() == null
-                || !state.rules().sharesKeys()
                 || !state.logsResults()
                 || !(next.payload() instanceof Payload.Proposed asked)) {
             return next;

@@ -5,7 +5,6 @@ import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.ManagedState.Retention;
@@ -120,7 +119,7 @@ final class KeyRetention {
         repeatAt = Deadline.after(now, REPEAT_NANOS);
         reports.keySet().removeIf(peer -> !members.contains(peer));
         reports.put(self, own);
-        if (Math.max(own, logged) > declared.bytes() && members.featureLevel() >= FeatureLevel.CHECKED_REPLAY) {
+        if (Math.max(own, logged) > declared.bytes()) {
             port.tellMembers(new MachineRpc.KeySpace(own));
         }
         decide();

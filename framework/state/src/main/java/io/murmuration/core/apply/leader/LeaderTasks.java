@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * append entries. Not thread-safe.
  *
  * <p>All but dry runs wait until the leader's first entry is applied, because until then the state may lack the firings
- * and completions of earlier leaders. A Machine that uses none of this exchanges no message with Log about it.
+ * and completions of earlier leaders. Nothing is evaluated or delivered below {@link FeatureLevel#FLOOR}. A Machine
+ * that uses none of this exchanges no message with Log about it.
  */
 public final class LeaderTasks {
     /** The pause before entries that Log has refused are requested again. */
@@ -48,7 +49,6 @@ public final class LeaderTasks {
     private final KeyPressure pressure;
     private final LeaderPort port;
     private final Set<HeldWork> setting;
-    private final WithheldEntities withheld = new WithheldEntities();
     private final DryRuns dryRuns;
     private final PartitionShares shares;
     private final Deliveries deliveries;
@@ -101,8 +101,7 @@ public final class LeaderTasks {
                 state,
                 limits.sent(),
                 deliveries::unavailable,
-                new RowTable.Guard(
-                        withheld::requireReadable, relations == null ? any -> {} : relations::require, port::warn),
+                new RowTable.Guard(relations == null ? any -> {} : relations::require, port::warn),
                 relations == null ? (node, name) -> true : relations::isDeclaredOn,
                 port,
                 (completed, refusal) -> deliveries.resultRefused(completed, refusal, steppedAt));
@@ -153,13 +152,6 @@ public final class LeaderTasks {
         unsent.clear();
         refused.clear();
         retryAt = Deadline.NEVER;
-    }
-
-    /** Another node reports the entities that its release cannot decode. */
-    public void cannotRead(Peer from, List<String> keys, long now) {
-        if (!state.logsResults() && state.members().contains(from)) {
-            withheld.reported(from.node(), keys, now);
-        }
     }
 
     /** Another node reports a dry run that has not ended. */
@@ -293,7 +285,6 @@ public final class LeaderTasks {
                     "an observer or its fold threw (the logged result is applied) index=" + unobserved.index(),
                     unobserved.getCause());
         }
-        withheld.expire(state.logsResults(), now);
         dryRuns.unfinished.expire(now);
         if (voters != null && !machine.isReplaying()) {
             voters.step(now);
@@ -353,9 +344,6 @@ public final class LeaderTasks {
 
     private void fireTimers(TickSchedule ticks, ClockSchedule clock, ResumeSchedule resumes, long now, long millis) {
         boolean holdsTimers = holds(HeldWork.TIMERS);
-        if (holdsTimers && !state.rules().holdsTimers()) {
-            return; // This level cannot park a timer, and the framework has none of its own at it.
-        }
         parks = holdsTimers || (parks && (ticks.isOutstanding() || clock.isOutstanding()));
         unsent.addAll(resumes.step(holdsTimers));
         if (holdsTimers || !(parks || resumes.hasHeld())) {

@@ -45,13 +45,11 @@ record Refusal(
     /** Returns what to log in place of an entry. */
     Payload payloadFor(Payload original, RefusalOutcome outcome) {
         return switch (outcome) {
-            case OVERLOADED, FAILED, DROPPED -> aborted(original, why);
-            // No caller reads the reason, and a timer may be postponed many times.
-            case POSTPONED -> aborted(original, "");
+            case OVERLOADED, FAILED -> aborted(original);
             case PARKED -> new Payload.Held(original, new ManagedState.Parked(queue));
             case SET_ASIDE -> new Payload.Held(original, new ManagedState.SetAside(why));
             // Another shard learns of it as a caller does. In this group, the completion is not logged.
-            case RETRIED -> original instanceof Payload.Proposed ? aborted(original, why) : new Payload.NoOp();
+            case RETRIED -> original instanceof Payload.Proposed ? aborted(original) : new Payload.NoOp();
             case STOPS -> original;
             case EXEMPT, REFUSED ->
                 throw new InvariantViolation("The cause " + cause + " cannot refuse " + original + ".");
@@ -67,13 +65,13 @@ record Refusal(
         return cause == FailureCause.NO_DISK_SPACE ? OmittedCommand.of(command) : command;
     }
 
-    private Payload aborted(Payload original, String text) {
+    private Payload aborted(Payload original) {
         return new Payload.Aborted(
                 original instanceof Payload.Proposed asked
                         ? new Payload.Proposed(
                                 asked.session(), asked.sequence(), asked.lowest(), loggedForm(asked.command()))
                         : original,
                 new Reply.Aborted(
-                        cause.isTemporary() ? Reply.Aborted.Cause.BACKLOG_FULL : Reply.Aborted.Cause.FOLD_THREW, text));
+                        cause.isTemporary() ? Reply.Aborted.Cause.BACKLOG_FULL : Reply.Aborted.Cause.FOLD_THREW, why));
     }
 }

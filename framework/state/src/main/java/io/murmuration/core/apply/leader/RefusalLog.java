@@ -1,6 +1,5 @@
 package io.murmuration.core.apply.leader;
 
-import io.murmuration.core.apply.LevelRules;
 import io.murmuration.core.model.Payload;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -9,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 final class RefusalLog {
     private RefusalLog() {}
 
-    static void report(SpeculativeState.Decision decision, LevelRules rules, LeaderPort port) {
+    static void report(SpeculativeState.Decision decision, LeaderPort port) {
         Refusal refusal = decision.refusal();
-        if (rules.keepsWork() && (refusal.cause().isTemporary() || refusal.cause() == FailureCause.UNREADABLE_ENTITY)) {
+        if (refusal.cause().isTemporary() || refusal.cause() == FailureCause.UNREADABLE_ENTITY) {
             warnOfWait(decision, port);
             return;
         }
@@ -42,7 +41,6 @@ final class RefusalLog {
         if (decision.outcome() == RefusalOutcome.SET_ASIDE) {
             return (decision.entry().timer() == null ? "sets an effect's result aside " : "sets a timer aside ")
                     + switch (refusal.cause()) {
-                        case NO_MEMORY -> "(the heap has no room for its rows)";
                         case UNREADABLE -> "(this release cannot read its command) " + details;
                         case REJECTION_HANDLED ->
                             "(a rejection would discard its result; use Rows.tryCall, and accept) " + details;

@@ -12,14 +12,10 @@ public enum RefusalOutcome {
     REFUSED,
     /** The timer fires when the cause has ended. */
     PARKED,
-    /** The timer is due again a few seconds later. */
-    POSTPONED,
     /** The command waits for an operator, and holds up nothing else. */
     SET_ASIDE,
     /** The effect stays first in its key's queue, and is delivered again. */
     RETRIED,
-    /** The command is lost. Only feature levels below 7 have this outcome. */
-    DROPPED,
     /** The entry is logged unchanged, and the replicas stop at it. */
     STOPS
 }

@@ -27,7 +27,7 @@ public record ReplyCheck(AppliedState<?> state, SentCommands sent) {
     /** Says why a caller's command with this change is refused, or returns null. */
     public static @Nullable String whyRefused(AppliedState<?> state, Change change) {
         String oversized = change.oversizedReply();
-        if (oversized == null || !state.rules().boundsReplies() || !state.logsResults() || repliesWithEntity(change)) {
+        if (oversized == null || !state.logsResults() || repliesWithEntity(change)) {
             return null;
         }
         return RefusalCause.REPLY_TOO_LARGE.reason(

@@ -84,7 +84,7 @@ final class SchemaPlanner {
     @SuppressWarnings("ReferenceEquality") // another object stands for a change
     @Nullable
     Payload step(long now, AppliedState<?> latest) {
-        if (!state.rules().storesSchema() || schema.changes() < awaitedChanges) {
+        if (schema.changes() < awaitedChanges) {
             return null;
         }
         if (schema.isCurrent() && schema.indices() == planned && !Deadline.due(wakeAt, now)) {

@@ -102,15 +102,13 @@ final class SchemaReports {
 
     /** Empty if it is unknown, or not needed. */
     String ownCode() {
-        return state.rules().storesDigests() && (!schema.kinds().indexIds().isEmpty() || schema.sampling() != null)
+        return !schema.kinds().indexIds().isEmpty() || schema.sampling() != null
                 ? state.blueprint().codec().releaseDigest()
                 : "";
     }
 
     private boolean hasOtherDigest() {
-        String stored = state.rules().storesDigests()
-                ? schema.digests().members().get(state.blueprint().self().node())
-                : null;
+        String stored = schema.digests().members().get(state.blueprint().self().node());
         return stored != null && !stored.equals(ownDigest());
     }
 

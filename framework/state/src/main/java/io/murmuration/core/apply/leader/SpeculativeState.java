@@ -146,7 +146,7 @@ final class SpeculativeState {
     @Nullable
     Payload requiredBefore(Entry next) {
         ReplicaSchema schema = state.schema();
-        if (schema == null || !state.rules().storesSchema()) {
+        if (schema == null) {
             return null;
         }
         Step step = next.payload() instanceof Payload.SchemaChanged asked

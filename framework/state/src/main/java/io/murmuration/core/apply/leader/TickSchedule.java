@@ -38,7 +38,7 @@ public final class TickSchedule {
         int outstanding = (int) (requested - state.counts().ticks());
         FeedRows feed = state.feed();
         boolean ages = needsTime
-                || (state.rules().agesEffects() && state.managed().effects.count() > 0)
+                || state.managed().effects.count() > 0
                 || (feed != null && feed.count() > 0)
                 || state.expiry().needsTime();
         if ((first == null && !ages) || outstanding > OUTSTANDING_MAX / 2) {

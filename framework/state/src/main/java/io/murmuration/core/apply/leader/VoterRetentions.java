@@ -2,7 +2,6 @@ package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.feed.FeedRows;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc.Retains;
 import io.murmuration.core.model.ManagedState.Retention;
 import io.murmuration.core.model.Members;
@@ -114,9 +113,8 @@ final class VoterRetentions {
         longestKeys = keys;
         longestEvents = events;
         awaitsAnswers = false;
-        boolean asks = state.members().featureLevel() >= FeatureLevel.BOUNDED_REPLIES;
         for (Peer peer : state.members().everyone().toList()) {
-            if (asks && !peer.equals(self) && state.members().votes(peer) && !isSilent(peer)) {
+            if (!peer.equals(self) && state.members().votes(peer) && !isSilent(peer)) {
                 Retains report = reports.get(peer);
                 awaitsAnswers |= report == null;
                 longestKeys = report == null ? longestKeys : longer(longestKeys, report.keys());

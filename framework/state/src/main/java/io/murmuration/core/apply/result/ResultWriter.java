@@ -179,7 +179,7 @@ public final class ResultWriter {
     }
 
     private void writeOrigin(RowOutput out, PreparedEntry next, Change change) {
-        int release = state.rules().storesDigests() ? ResultOrigins.markOf(codec) : ResultOrigins.UNKNOWN;
+        int release = ResultOrigins.markOf(codec);
         if (release != ResultOrigins.UNKNOWN) {
             out.number(Operations.RELEASE).number(Integer.toUnsignedLong(release));
         }

@@ -32,7 +32,7 @@ public record SchemaFinding(Kind kind, String sentence) {
             } else if (schema.dropping().contains(name)) {
                 all.add(new SchemaFinding(
                         Kind.PENDING,
-                        label + " is dropped once all members are running and ask for that, at feature level 7."
+                        label + " is dropped once all members are running and ask for that."
                                 + " A shard waits for all nodes and shards of its service."
                                 + " The undelivered requests of a dropped kind delay that."));
             } else {
@@ -60,12 +60,7 @@ public record SchemaFinding(Kind kind, String sentence) {
                         all.add(new SchemaFinding(Kind.INDEX_INVALID, IndexSpec.mismatch(id, schema.isStored()))));
         schema.unbuilt()
                 .forEach(id -> all.add(new SchemaFinding(
-                        Kind.PENDING,
-                        "The index " + id + " is not built. That begins once "
-                                + (schema.isStored()
-                                        ? "all members declare it."
-                                        : "feature level 7 is active. Below it, a new index"
-                                                + " needs addedIn and a machine version."))));
+                        Kind.PENDING, "The index " + id + " is not built. That begins once all members declare it.")));
         return all;
     }
 }

@@ -2,7 +2,6 @@ package io.murmuration.core.apply.tables;
 
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.FeatureLevel;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -66,14 +65,10 @@ public final class ReplyLimits {
         return new Reply.Declined(truncated(reason), value == null || value.size() > REPLY_BYTES_MAX ? null : value);
     }
 
-    /** Only 0.2.0 shows the text below feature level 5 to its callers. */
-    public static Reply.Aborted keyReused(long index, int featureLevel) {
+    public static Reply.Aborted keyReused(long index) {
         return new Reply.Aborted(
                 Reply.Aborted.Cause.KEY_REUSED,
-                featureLevel >= FeatureLevel.PENDING_WORK
-                        ? "Its idempotency key was used at index " + index + "." + Reply.Aborted.KEY_ADVICE
-                        : "Its idempotency key was used for a different command, at index " + index + "."
-                                + Reply.Aborted.FORMER_KEY_ADVICE);
+                "Its idempotency key was used at index " + index + "." + Reply.Aborted.KEY_ADVICE);
     }
 
     public static String truncated(String reason) {
