@@ -240,6 +240,41 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- To compile and test the previous release's examples and samples. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.networknt</groupId>
+      <artifactId>json-schema-validator</artifactId>
+      <version>${json-schema-validator.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <version>${selenium.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-tracing-bridge-otel</artifactId>
+      <version>${micrometer-tracing.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk-testing</artifactId>
+      <version>${opentelemetry.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -257,6 +292,52 @@
                 <compileSourceRoot>${project.build.testSourceDirectory}</compileSourceRoot>
                 <compileSourceRoot>${starter}/src/test/java</compileSourceRoot>
               </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- For the previous release's samples. On the class path, an older patch release would stop every Pekko. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>pekko-test-kits</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/pekko-test-kits</outputDirectory>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.pekko</groupId>
+                  <artifactId>pekko-testkit_${scala.binary.version}</artifactId>
+                  <version>${pekko-testkit.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.pekko</groupId>
+                  <artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId>
+                  <version>${pekko-testkit.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.pekko</groupId>
+                  <artifactId>pekko-persistence-testkit_${scala.binary.version}</artifactId>
+                  <version>${pekko-testkit.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.pekko</groupId>
+                  <artifactId>pekko-persistence-typed_${scala.binary.version}</artifactId>
+                  <version>${pekko.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.pekko</groupId>
+                  <artifactId>pekko-persistence-query_${scala.binary.version}</artifactId>
+                  <version>${pekko.version}</version>
+                </artifactItem>
+              </artifactItems>
             </configuration>
           </execution>
         </executions>

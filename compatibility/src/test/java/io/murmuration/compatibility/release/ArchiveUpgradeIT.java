@@ -19,11 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** The archivers of a release and of this build take turns on the release's archive, against each other's nodes. */
+/** The archivers of the previous release and of this build take turns on one archive, against each other's nodes. */
 @Tag("slow")
 @Tag("parallel")
 final class ArchiveUpgradeIT {
@@ -34,9 +33,9 @@ final class ArchiveUpgradeIT {
 
     private final List<String> wallets = new ArrayList<>();
 
-    @ParameterizedTest
-    @MethodSource("io.murmuration.compatibility.release.ReleasedData#withResults")
-    void oneTimelineAndItsBaseLastThroughAnUpgradeAndARollback(Release release) throws Exception {
+    @Test
+    void oneTimelineAndItsBaseLastThroughAnUpgradeAndARollback() throws Exception {
+        Release release = Release.NEWEST;
         Path data = ReleasedData.extractResults(release, directory);
         Path archive = data.resolve(ARCHIVE);
         String current = System.getProperty("java.class.path");
@@ -73,7 +72,8 @@ final class ArchiveUpgradeIT {
         List<Integer> ports = FreePorts.take(FixtureNode.NAMES.size());
         String wallet = TreasuryRecording.TENANTS.get(0) + "/continued-" + wallets.size();
         wallets.add(wallet);
-        List<String> arguments = new ArrayList<>(List.of(data.toString(), wallet));
+        String level = Integer.toString(Release.NEWEST.featureLevel());
+        List<String> arguments = new ArrayList<>(List.of(data.toString(), wallet, level));
         ports.forEach(port -> arguments.add(port.toString()));
         List<String> command = List.of(
                 "backup",

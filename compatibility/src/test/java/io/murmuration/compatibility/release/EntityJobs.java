@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
-/** {@link Jobs} as entities, in one group or sharded, started over HTTP. It uses only the API of 0.3.0. */
+/** {@link Jobs} as entities, in one group or sharded, started over HTTP. */
 record EntityJobs(GroupClient client, URI server) implements JobsNode.Target {
     static final String GROUP = "plain-entities";
     static final String SERVICE = "sharded-entities";

@@ -17,13 +17,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A child JVM that runs {@link Jobs} as one group and as a sharded service. It uses only the API of 0.2.0, so it runs
- * on any build since. With the system property {@link #ENTITIES}, it also runs {@link EntityJobs}, and with
- * {@link #TABLES} {@link TableJobs}.
+ * A child JVM that runs {@link Jobs} as one group and as a sharded service, and {@link TableJobs}. With the system
+ * property {@link #ENTITIES}, it also runs {@link EntityJobs}. It must link with the releases from 0.5.0 on.
  */
 record JobsNode(Murmuration murmuration, List<Target> targets, ShardedService service) {
     static final String ENTITIES = "jobs.entities";
-    static final String TABLES = "jobs.tables";
 
     /** Separates the parts of an answer: one for each replica on this node. */
     static final String SEPARATOR = " | ";
@@ -62,9 +60,7 @@ record JobsNode(Murmuration murmuration, List<Target> targets, ShardedService se
             if (Boolean.getBoolean(ENTITIES)) {
                 targets.addAll(EntityJobs.startOn(node));
             }
-            if (Boolean.getBoolean(TABLES)) {
-                targets.add(TableJobs.startOn(node));
-            }
+            targets.add(TableJobs.startOn(node));
             JobsNode jobs = new JobsNode(Murmuration.get(node.system()), targets, service);
             JvmChild.serve(request -> jobs.answer(request.split(" ", -1)).thenApply(String::valueOf));
             JvmChild.ready("");

@@ -26,7 +26,7 @@ final class PublicApiTest {
     @Test
     void theJavadocCoversExactlyThePackagesThatAreNotInternal() throws IOException {
         Set<String> packages = new TreeSet<>();
-        for (Path module : CurrentBuild.libraries()) {
+        for (Path module : CurrentBuild.libraries(Release.CHECKOUT)) {
             Path root = module.resolve("src/main/java");
             try (Stream<Path> files = Files.walk(root)) {
                 files.filter(Files::isRegularFile)

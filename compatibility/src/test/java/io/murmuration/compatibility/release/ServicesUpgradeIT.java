@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Feed;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.testkit.jvm.FreePorts;
 import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNode;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,16 +34,14 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * JVMs of a release are upgraded under load. One is rolled back and upgraded again, and after the activation one is
- * killed. They run groups and sharded services whose commands have idempotency keys, set timers, emit effects and send
- * commands. Since 0.4.0, they also write indexed rows, await answers and publish events. Since 0.5.0, those entities
- * have partitions and atomic commands, and their results are logged. If the release has this build's feature level,
- * there is nothing to activate, and the other steps are the same.
+ * killed. They run groups and sharded services whose commands have idempotency keys, set timers, emit effects, send
+ * commands, write indexed rows, await answers and publish events. If the release has this build's feature level, there
+ * is nothing to activate, and the other steps are the same.
  */
 @Tag("extended")
 @Tag("parallel")
@@ -65,12 +65,13 @@ final class ServicesUpgradeIT {
     /** Bounds the requests in flight, so that a slow machine gets less load. */
     private final Semaphore room = new Semaphore(IN_FLIGHT_MAX);
 
-    private final List<String> targets = new ArrayList<>(List.of(Jobs.GROUP, Jobs.SERVICE));
+    private final List<String> targets = new ArrayList<>(List.of(Jobs.GROUP, Jobs.SERVICE, TableJobs.SERVICE));
 
     /** The plain groups and the shards. */
-    private int jobGroups = 1 + Jobs.SHARDS;
+    private int jobGroups = 1 + Jobs.SHARDS + TableJobs.SHARDS;
 
-    private int placementGroups = 1;
+    private int placementGroups = 2;
+    private final List<Integer> managementPorts = FreePorts.take(NAMES.size());
     private final List<String> jvmOptions = new ArrayList<>();
 
     /** Where a consumer of {@link TableJobs} continues in each shard, on nodes of either build. */
@@ -79,30 +80,26 @@ final class ServicesUpgradeIT {
     /** The jobs in the events that it has read. */
     private final Map<Jobs.Step, List<Integer>> consumed = new EnumMap<>(Jobs.Step.class);
 
-    @OnNewestRelease
-    void appliesEverythingExactlyOnce(Release release) throws Exception {
-        run(release, false);
+    @Test
+    void appliesEverythingExactlyOnce() throws Exception {
+        run(false);
     }
 
-    @OnNewestRelease
+    @Test
     @Tag("slow")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void alsoWithEntitiesOverHttp(Release release) throws Exception {
-        run(release, true);
+    void alsoWithEntitiesOverHttp() throws Exception {
+        run(true);
     }
 
     /** The test takes no snapshot, so each node restarts on a log with results of the other fold. */
-    @ParameterizedTest
-    @MethodSource(ReleasedData.WITH_TABLES)
+    @Test
     @Tag("slow")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void aChangedFoldIsRolledOutAndBackWithoutAVersion(Release release) throws Exception {
-        underLoad(release, false, nodes -> {
+    void aChangedFoldIsRolledOutAndBackWithoutAVersion() throws Exception {
+        underLoad(Release.NEWEST, false, nodes -> {
             nodes.forEach(node -> replace(node, JvmNode::terminate, null));
             nodes.forEach(node -> awaitAllReplicas(node, "featureLevel=" + FeatureLevel.LATEST + ","));
-            if (release.featureLevel() < FeatureLevel.LOGGED_RESULTS) {
-                nodes.forEach(this::awaitLoggedResults);
-            }
             JvmNode n1 = nodes.get(0);
             List<JvmNode> others = nodes.subList(1, nodes.size());
             String changed = "-D" + TableJobs.CHANGED + "=true";
@@ -118,13 +115,45 @@ final class ServicesUpgradeIT {
         });
     }
 
-    /** The entries of 0.4.0 are folded again until the snapshot that follows the activation of level 7. */
-    private void awaitLoggedResults(JvmNode node) {
-        eventually()
-                .untilAsserted(() -> assertThat(onEachReplica(node, "status"))
-                        .filteredOn(status -> status.contains(TableJobs.SERVICE) && !status.contains("-placement"))
-                        .hasSize(TableJobs.SHARDS)
-                        .allMatch(Pattern.compile("snapshot=[1-9]").asPredicate()));
+    /** 0.5.0 cannot read the activation of level 8, so a rolling upgrade would end without a quorum. */
+    @Test
+    @Tag("slow")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void aNodeRefusesToRunBesideAnOlderReleaseUntilAllHaveStopped() throws Exception {
+        underLoad(Release.V0_5_0, false, nodes -> {
+            JvmNode n3 = nodes.get(2);
+            awaitWorkOn(n3);
+            stop(n3, JvmNode::terminate);
+            n3.classPath(null).start();
+            requireRefusals(n3);
+            for (JvmNode old : nodes.subList(0, 2)) {
+                awaitWorkOn(old);
+                requireNothingUnreadable(old);
+                awaitAllReplicas(old, "featureLevel=" + Release.V0_5_0.featureLevel() + ",");
+                assertThat(onEachReplica(old, "verify"))
+                        .as("the differing and the silent replicas")
+                        .hasSize(jobGroups + placementGroups)
+                        .allMatch(result -> result.startsWith("[] ") && !result.matches(".*\\bn[12]=.*"));
+            }
+            requireRefusals(n3);
+
+            nodes.forEach(node -> stop(node, JvmNode::terminate));
+            nodes.forEach(node -> node.classPath(null).begin());
+            nodes.forEach(node -> node.awaitReady(LONG));
+            nodes.forEach(this::serve);
+            nodes.forEach(node -> awaitAllReplicas(node, "featureLevel=" + FeatureLevel.LATEST + ","));
+            awaitWorkOn(n3);
+        });
+    }
+
+    /** Waits for a further refusal, which shows that the node retries. It must not ask for traffic meanwhile. */
+    private void requireRefusals(JvmNode node) {
+        Pattern refusal = Pattern.compile("n[12] runs this group below feature level 8\\. Stop all nodes, and start ");
+        long before = refusal.matcher(node.printed()).results().count();
+        eventually().until(() -> refusal.matcher(node.printed()).results().count() > before);
+        URI management = URI.create("http://127.0.0.1:" + managementPorts.get(NAMES.indexOf(node.name())));
+        assertThat(Requests.send(Requests.get(management, "/ready")).join().statusCode())
+                .isGreaterThanOrEqualTo(500);
     }
 
     /** Callers get the results of this node's fold, and the followers store them although theirs is the other one. */
@@ -140,7 +169,8 @@ final class ServicesUpgradeIT {
         requireEqualReplicas(node);
     }
 
-    private void run(Release release, boolean withEntities) throws Exception {
+    private void run(boolean withEntities) throws Exception {
+        Release release = Release.NEWEST;
         underLoad(release, withEntities, nodes -> {
             upgrade(nodes, release);
             rollBack(nodes.get(0), release);
@@ -154,15 +184,6 @@ final class ServicesUpgradeIT {
         try (JvmCluster cluster = JvmCluster.create()) {
             // A killed JVM leaves RocksDB's native library in its temporary directory.
             jvmOptions.add("-Djava.io.tmpdir=" + Files.createDirectory(cluster.folder("temporary")));
-            if (release.isAtLeast(Release.V0_4_0)) {
-                jvmOptions.add("-D" + JobsNode.TABLES + "=true");
-                targets.add(TableJobs.SERVICE);
-                jobGroups += TableJobs.SHARDS;
-                placementGroups++;
-            }
-            if (release.isAtLeast(Release.V0_5_0)) {
-                jvmOptions.add("-D" + TableJobs.ATOMIC + "=true");
-            }
             if (withEntities) {
                 jvmOptions.add("-D" + JobsNode.ENTITIES + "=true");
                 targets.addAll(List.of(EntityJobs.GROUP, EntityJobs.SERVICE));
@@ -192,14 +213,6 @@ final class ServicesUpgradeIT {
         } finally {
             load.shutdownNow();
         }
-    }
-
-    @ParameterizedTest
-    @MethodSource(ReleasedData.EARLIER_WITH_SERVICES)
-    @Tag("slow")
-    @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void upgradesEarlierReleases(Release release) throws Exception {
-        run(release, release.isAtLeast(Release.V0_3_0));
     }
 
     /** The first node holds the groups at the release's feature level. */
@@ -239,7 +252,7 @@ final class ServicesUpgradeIT {
         requireEqualReplicas(node);
     }
 
-    private static List<JvmNode> nodes(JvmCluster cluster, Release release) throws Exception {
+    private List<JvmNode> nodes(JvmCluster cluster, Release release) throws Exception {
         Path data = Files.createDirectory(cluster.folder("data"));
         String addresses = FixtureNode.freeAddresses();
         List<JvmNode> nodes = new ArrayList<>();
@@ -248,9 +261,9 @@ final class ServicesUpgradeIT {
             // Leaders stay where the test puts them.
             options.add("-Dmurmuration.sharding.concurrent-transfers=0");
             options.add("-Dmurmuration.journal.segment-bytes=64KiB");
-            if (release.isAtLeast(Release.V0_3_0)) {
-                options.addAll(EntitiesWriter.options(EntitiesWriter.STORAGE.get(name)));
-            }
+            options.add("-Dmurmuration.bootstrap.management=on");
+            options.add("-Dpekko.management.http.port=" + managementPorts.get(nodes.size()));
+            options.addAll(EntitiesWriter.options(EntitiesWriter.STORAGE.get(name)));
             nodes.add(cluster.node(name, JobsNode.class, options.toArray(String[]::new))
                     .classPath(release.classPath()));
         }
@@ -262,12 +275,12 @@ final class ServicesUpgradeIT {
     }
 
     private void startJob() {
-        boolean skips = serving.size() < NAMES.size() && ticks.incrementAndGet() % TICKS_PER_JOB_IN_RESTART != 0;
-        if (skips || !room.tryAcquire(targets.size())) {
+        List<JvmNode> nodes = List.copyOf(serving);
+        boolean skips = nodes.size() < NAMES.size() && ticks.incrementAndGet() % TICKS_PER_JOB_IN_RESTART != 0;
+        if (nodes.isEmpty() || skips || !room.tryAcquire(targets.size())) {
             return;
         }
         int job = lastJob.incrementAndGet();
-        List<JvmNode> nodes = List.copyOf(serving);
         for (String target : targets) {
             String request = "start " + target + " " + job;
             var _ = nodes.get(job % nodes.size()).ask(request).whenComplete((answer, exited) -> {
@@ -291,24 +304,26 @@ final class ServicesUpgradeIT {
     private void replace(JvmNode node, Consumer<JvmNode> stop, String classPath) {
         awaitWorkOn(node);
         consumeOn(node);
-        serving.remove(node);
-        stop.accept(node);
-        node.awaitExit(LONG);
+        stop(node, stop);
         requireNothingUnreadable(node);
         node.classPath(classPath).start();
         serve(node);
     }
 
+    private void stop(JvmNode node, Consumer<JvmNode> signal) {
+        serving.remove(node);
+        signal.accept(node);
+        node.awaitExit(LONG);
+    }
+
     private void consumeOn(JvmNode node) {
-        if (targets.contains(TableJobs.SERVICE)) {
-            EVENT.matcher(succeed(node, "events " + String.join(" ", offsets)))
-                    .results()
-                    .forEach(event -> {
-                        offsets.set(Integer.parseInt(event.group(1)), event.group(2));
-                        consumed.computeIfAbsent(Jobs.Step.valueOf(event.group(3)), step -> new ArrayList<>())
-                                .add(Integer.valueOf(event.group(4)));
-                    });
-        }
+        EVENT.matcher(succeed(node, "events " + String.join(" ", offsets)))
+                .results()
+                .forEach(event -> {
+                    offsets.set(Integer.parseInt(event.group(1)), event.group(2));
+                    consumed.computeIfAbsent(Jobs.Step.valueOf(event.group(3)), step -> new ArrayList<>())
+                            .add(Integer.valueOf(event.group(4)));
+                });
     }
 
     private void serve(JvmNode node) {
@@ -359,13 +374,11 @@ final class ServicesUpgradeIT {
                                 step == Jobs.Step.SENT && target.equals(Jobs.GROUP) ? List.of() : jobs);
             }
         }
-        if (targets.contains(TableJobs.SERVICE)) {
-            consumeOn(nodes.get(2));
-            assertThat(consumed)
-                    .as("the jobs in the feed")
-                    .containsOnlyKeys(Jobs.Step.values())
-                    .allSatisfy((step, published) -> assertThat(published).containsExactlyInAnyOrderElementsOf(jobs));
-        }
+        consumeOn(nodes.get(2));
+        assertThat(consumed)
+                .as("the jobs in the feed")
+                .containsOnlyKeys(Jobs.Step.values())
+                .allSatisfy((step, published) -> assertThat(published).containsExactlyInAnyOrderElementsOf(jobs));
     }
 
     private void requireSameReplies(JvmNode node, List<String> requests) {

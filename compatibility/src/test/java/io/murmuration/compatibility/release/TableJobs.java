@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 
 /**
  * {@link Jobs} as a sharded service in which each step puts an indexed row and publishes an event. The step
- * {@code SENT} is the answer to a request to another kind. It uses only the API of 0.4.0, unless {@link #ATOMIC} is
- * set.
+ * {@code SENT} is the answer to a request to another kind. Each worker has a partition, and calls another entity in it
+ * for the step {@code START}. That entity is so large that its changes are logged as deltas.
  */
 record TableJobs(GroupClient client, FeedConsumer<Jobs.Finish> consumer) implements JobsNode.Target {
     static final String SERVICE = "sharded-tables";
@@ -40,13 +40,6 @@ record TableJobs(GroupClient client, FeedConsumer<Jobs.Finish> consumer) impleme
     /** How the replies of that release begin. */
     static final String CHANGED_REPLY = "00000000-0000-0000-";
 
-    /**
-     * The system property that adds features of 0.5.0. Each worker then has a partition, and calls another entity in it
-     * for the step {@code START}. That entity is so large that its changes are logged as deltas.
-     */
-    static final String ATOMIC = "jobs.atomic";
-
-    private static final boolean IS_ATOMIC = Boolean.getBoolean(ATOMIC);
     private static final boolean IS_CHANGED = Boolean.getBoolean(CHANGED);
     private static final int WORKERS = 16;
     private static final Table<Jobs.Finish> DONE = Table.of("done", Jobs.Finish.class);
@@ -102,8 +95,9 @@ record TableJobs(GroupClient client, FeedConsumer<Jobs.Finish> consumer) impleme
                 .on(
                         Approve.class,
                         (permit, approve, meta) -> Applied.of(new Permit(permit.requests + 1), permit.requests + 1));
-        EntityBuilder<Worker> workers = Entities.startingFrom(new Worker(""), Jobs.Change.class, TableJobs::workerOf);
-        return (IS_ATOMIC ? workers.partitionedAt('/').calling(Jobs.Finish.class) : workers)
+        return Entities.startingFrom(new Worker(""), Jobs.Change.class, TableJobs::workerOf)
+                .partitionedAt('/')
+                .calling(Jobs.Finish.class)
                 .table(DONE)
                 .index(BY_STEP)
                 .onRows(Jobs.Start.class, TableJobs::begin)
@@ -124,14 +118,9 @@ record TableJobs(GroupClient client, FeedConsumer<Jobs.Finish> consumer) impleme
     /** The request waits behind the effect, so that some are pending at every restart. */
     private static Applied<Worker, UUID> begin(Worker worker, Rows rows, Jobs.Start start, Meta meta) {
         UUID reply = IS_CHANGED ? new UUID(0, meta.index()) : meta.id();
-        Jobs.Finish step = new Jobs.Finish(start.job(), Jobs.Step.START);
-        Applied<Worker, UUID> result = Applied.of(worker, reply);
-        if (IS_ATOMIC) {
-            rows.call(step);
-        } else {
-            result = note(result, rows, step, meta);
-        }
-        return result.schedule("timer-" + meta.index(), Jobs.DELAY, new Jobs.Finish(start.job(), Jobs.Step.TIMER))
+        rows.call(new Jobs.Finish(start.job(), Jobs.Step.START));
+        return Applied.of(worker, reply)
+                .schedule("timer-" + meta.index(), Jobs.DELAY, new Jobs.Finish(start.job(), Jobs.Step.TIMER))
                 .emit(start.key(), new Jobs.Work(start.job()))
                 .request(start.key(), new Approve(start.job()));
     }

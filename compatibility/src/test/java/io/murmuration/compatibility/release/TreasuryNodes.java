@@ -10,8 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs the nodes of a {@link ResultsWriter} at level 7, on the classes of any release since 0.5.0. The arguments are
- * the data, the key of a wallet to open, and the management ports. It then creates the file {@link #READY}.
+ * Runs the nodes of a {@link ResultsWriter}, on the classes of the previous release or of this build. The arguments are
+ * the data, the key of a wallet to open, the highest feature level, and the management ports. It then creates the file
+ * {@link #READY}.
  */
 final class TreasuryNodes {
     static final String READY = "ready";
@@ -24,9 +25,9 @@ final class TreasuryNodes {
             List<String> options = new ArrayList<>(EntitiesWriter.options(EntitiesWriter.STORAGE.get(name)));
             options.addAll(List.of(
                     "-Dmurmuration.bootstrap-mode=never",
-                    "-Dmurmuration.feature-level-max=7",
+                    "-Dmurmuration.feature-level-max=" + arguments[2],
                     "-Dmurmuration.bootstrap.management=on",
-                    "-Dpekko.management.http.port=" + arguments[2 + NAMES.indexOf(name)]));
+                    "-Dpekko.management.http.port=" + arguments[3 + NAMES.indexOf(name)]));
             return options;
         });
         GroupClient client =
