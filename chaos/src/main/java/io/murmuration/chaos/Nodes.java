@@ -65,8 +65,6 @@ final class Nodes {
         List<String> common = common(cluster, settings);
         String classPath = null;
         if (bug != null) {
-            // From level 6, a replica that replays wrongly stops itself, and leaves nothing for this run to find.
-            common.add("-Dmurmuration.feature-level-max=5");
             bug.compile(cluster.folder("planted"));
             classPath = cluster.folder("planted") + File.pathSeparator + System.getProperty("java.class.path");
         }

@@ -19,6 +19,10 @@ enum PlantedBug {
     /** It has the sessions, but not which of their commands it has answered. Only a retry can reveal that. */
     FORGOTTEN_REPLIES("core/apply/Sessions.java", "bytes += session.outcomes.add(outcome);", "");
 
+    /** A replica that replays wrongly would stop itself, and leave nothing for a run to find. */
+    private static final SourcePatch NO_REPLAY_CHECK =
+            new SourcePatch("NO_REPLAY_CHECK", "core/apply/ResultTracker.java", "first == NONE && isActive()", "false");
+
     private final String file;
     private final String from;
     private final String to;
@@ -33,8 +37,9 @@ enum PlantedBug {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Compiles the patched file into the directory. */
+    /** Compiles the patched files into the directory. */
     void compile(Path directory) throws IOException {
         new SourcePatch(name(), file, from, to).compile(directory);
+        NO_REPLAY_CHECK.compile(directory);
     }
 }

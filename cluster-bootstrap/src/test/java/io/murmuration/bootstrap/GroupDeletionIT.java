@@ -8,7 +8,6 @@ import static io.murmuration.bootstrap.Installation.failure;
 import static io.murmuration.bootstrap.Installation.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.DeclinedException;
 import io.murmuration.Group;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
@@ -92,7 +91,6 @@ class GroupDeletionIT {
         ALL.forEach(nodes::createGroup);
 
         assertThat(nodes.add("n3", 5)).isEqualTo(5);
-        // A command needs only a majority, but the feature level for the next deletion needs every member.
         nodes.awaitHealthy("n1", "n2", "n3");
         assertThat(nodes.status("n3").groupId()).isNotEqualTo(id);
         nodes.stop("n1");
@@ -130,24 +128,11 @@ class GroupDeletionIT {
     }
 
     @Test
-    void aReplicaThatIsErasedBeforeTheActivationLeavesNoTombstone() {
-        nodes.start("n1", "--members", "n1", "-Dmurmuration.feature-level-max=0");
-        nodes.add("n1", 1);
+    void aNewGroupIsDeletedWithoutWaitingForItToBeReady() {
+        nodes.boot("n1", "--members", "n1");
 
-        result(nodes.on("n1").host().removeReplica(GROUP, true));
+        result(nodes.createGroup("n1").admin().deleteGroup(LONG));
 
-        nodes.startGroup("n1");
-        assertThat(nodes.sum("n1"))
-                .as("a tombstone would keep it from bootstrapping")
-                .isZero();
-    }
-
-    @Test
-    void isDeclinedWhileTheFeatureLevelIsHeldBack() {
-        nodes.start("n1", "--members", "n1", "-Dmurmuration.feature-level-max=1");
-        nodes.add("n1", 1);
-
-        assertThat(failure(nodes.replica("n1").admin().deleteGroup(LONG))).isInstanceOf(DeclinedException.class);
-        assertThat(nodes.sum("n1")).isOne();
+        await(() -> assertThat(nodes.on("n1").replicas()).isEmpty());
     }
 }

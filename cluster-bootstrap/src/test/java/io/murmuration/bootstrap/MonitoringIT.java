@@ -266,8 +266,7 @@ final class MonitoringIT {
         replica.admin().backupStored(result(replica.admin().backup(LONG)).info().taken());
         ((GatewayReplica<?>) replica)
                 .recorder()
-                .archiveReaches(new ArchiveReports.Report(
-                        "0a1b2c3d", "timeline", System.currentTimeMillis(), Duration.ZERO, false));
+                .archiveReaches(new ArchiveReports.Report("0a1b2c3d", System.currentTimeMillis(), Duration.ZERO));
         return replica;
     }
 

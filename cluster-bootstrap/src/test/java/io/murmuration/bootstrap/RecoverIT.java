@@ -122,7 +122,7 @@ class RecoverIT {
 
     @Test
     void leavesTheOldReplicaOrTheNewOneWhereverItIsInterrupted() throws IOException {
-        Replica<Tokens> original = start("n1", "--members", "n1", "-Dmurmuration.feature-level-max=0");
+        Replica<Tokens> original = start("n1", "--members", "n1");
         issue(original);
         result(original.admin().backup(LONG));
         issue(original);

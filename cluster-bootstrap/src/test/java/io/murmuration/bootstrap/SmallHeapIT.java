@@ -2,7 +2,6 @@ package io.murmuration.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.testkit.jvm.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,8 +38,6 @@ final class SmallHeapIT {
                         "--data-dir",
                         directory.resolve("n1").toString(),
                         "-Dmurmuration.bootstrap.management=off",
-                        "-Dmurmuration.feature-level-max="
-                                + (load == SmallHeapNode.Load.SELF_GROWING_AT_LEVEL_6 ? 6 : FeatureLevel.LATEST),
                         "-Dmurmuration.ask-timeout=4m")
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())

@@ -34,8 +34,7 @@ public final class SmallHeapNode {
         REPLIES,
         ANSWERS,
         WAITERS,
-        SELF_GROWING,
-        SELF_GROWING_AT_LEVEL_6
+        SELF_GROWING
     }
 
     record Put(String key, int length, int replyLength, String ballast) implements Command<String> {}
@@ -89,10 +88,8 @@ public final class SmallHeapNode {
     }
 
     private void run(MurmurationNode node, Load load) {
-        StateMachine<?> machine = Set.of(Load.TIMERS, Load.KEYS, Load.SELF_GROWING, Load.SELF_GROWING_AT_LEVEL_6)
-                        .contains(load)
-                ? PLAIN
-                : TEXTS;
+        StateMachine<?> machine =
+                Set.of(Load.TIMERS, Load.KEYS, Load.SELF_GROWING).contains(load) ? PLAIN : TEXTS;
         for (int n = 0; n < GROUPS; n++) {
             groups.add(node.start(Group.of("g" + n, machine)));
         }
@@ -107,8 +104,7 @@ public final class SmallHeapNode {
             case REPLIES ->
                 assertThat(refusals(0, 2_000, n -> put(n, 0, LARGE))).isEmpty();
             case ANSWERS, WAITERS -> read(load);
-            case SELF_GROWING -> outgrow("Timers wait for memory");
-            case SELF_GROWING_AT_LEVEL_6 -> outgrow("does not fit in the heap");
+            case SELF_GROWING -> outgrow();
         }
         System.out.println(group(1).explain().toCompletableFuture().join());
     }
@@ -155,12 +151,12 @@ public final class SmallHeapNode {
         Awaitility.await().atMost(Duration.ofMinutes(4)).until(() -> refused.get() > 2_900);
     }
 
-    /** No caller's command adds this data, so the leader parks the timer. Below level 7, the replica stops. */
-    private void outgrow(String finding) {
+    /** No caller's command adds this data, so the leader parks the timer. */
+    private void outgrow() {
         group(0).ask(new Spawn(0)).toCompletableFuture().join();
         Awaitility.await()
                 .atMost(Duration.ofMinutes(2))
-                .until(() -> explanation().contains(finding));
+                .until(() -> explanation().contains("Timers wait for memory"));
         assertThat(refusals(0, 100, n -> group(1).ask(new Hold(n, true)))).isEmpty();
     }
 

@@ -1,7 +1,6 @@
 package io.murmuration.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Finding;
@@ -9,7 +8,6 @@ import io.murmuration.Group;
 import io.murmuration.Murmuration;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
@@ -213,7 +211,7 @@ final class StateFidelityIT {
     record Reorder(Set<String> waiting) implements Command<Set<String>> {}
 
     @Test
-    void aGroupThatIsHeldBackRefusesWhatNeedsTheNextLevelAndTakesItOnceReleased() {
+    void theFirstCommandOfAGroupKeepsTheOrderOfItsSet() {
         Group<Line> group = Group.of(
                 "line",
                 StateMachine.startingFrom(new Line(Set.of()))
@@ -224,23 +222,9 @@ final class StateFidelityIT {
                         })
                         .covering(Reorder.class));
         Reorder ordered = new Reorder(new LinkedHashSet<>(List.of("d", "c")));
-        restartNode("-Dmurmuration.feature-level-max=0");
-        Replica<Line> held = node.start(group);
-
-        assertThat(join(held.ask(new Reorder(new TreeSet<>(List.of("c", "b"))), LONG)))
-                .containsExactly("b", "c", "a");
-        assertThatThrownBy(() -> join(held.ask(ordered)))
-                .hasCauseInstanceOf(NotAppliedException.Unsupported.class)
-                .hasMessageContainingAll("feature level 1", "Reorder.waiting[0]");
-        held.admin().requestSnapshot();
-        assertThat(awaitFailedSnapshot(held)).contains("Line.waiting", "feature level 1");
-        assertThat(join(held.status()).featureLevel()).isZero();
-
-        restartNode();
-        Replica<Line> released = node.start(group);
-        assertThat(join(released.ask(ordered, LONG))).containsExactly("d", "c", "a");
-        assertThat(join(released.status()).featureLevel()).isEqualTo(FeatureLevel.LATEST);
-        snapshot(released);
+        Replica<Line> replica = node.start(group);
+        assertThat(join(replica.ask(ordered, LONG))).containsExactly("d", "c", "a");
+        snapshot(replica);
         assertThat(state(restart(group)).waiting()).containsExactly("d", "c", "a");
     }
 }

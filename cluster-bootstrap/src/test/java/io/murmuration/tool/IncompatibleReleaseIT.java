@@ -187,19 +187,6 @@ final class IncompatibleReleaseIT {
         assertNotReady(redeploy(shop("used", false)), "was dropped with its data");
     }
 
-    @Test
-    @Tag("slow")
-    void aRebuildBelowItsFeatureLevelNamesOnlyThatCause() throws IOException {
-        nodes = new AdminNodes(root, "n1");
-        result(nodes.start("n1", "-Dmurmuration.feature-level-max=6")
-                .start(Group.of(GROUP, shop("used", false)))
-                .ready());
-
-        assertThat(nodes.run("n1", "rebuild-index used.code").err())
-                .contains("needs feature level 7")
-                .doesNotContain("decode");
-    }
-
     private static ShardedGroup<?> unreplicated(StateMachine<Entities<Long>> machine) {
         return ShardedGroup.of(GROUP, machine, new ShardSettings(2, 1));
     }

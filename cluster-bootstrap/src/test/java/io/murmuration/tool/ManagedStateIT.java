@@ -69,16 +69,11 @@ final class ManagedStateIT {
         MurmurationNode n2 = nodes.start("n2", TIMEOUT);
         Replica<Long> leader = n1.start(orders.group());
         Replica<Long> follower = n2.start(orders.group());
-        nodes.start("n3", TIMEOUT, "-Dmurmuration.feature-level-max=2").start(third.group());
+        MurmurationNode n3 = nodes.start("n3", TIMEOUT);
+        n3.start(third.group());
         result(leader.admin().transferLeadership("n1", LONG));
         result(leader.ask(new Orders.Remind("soon", 1), LONG));
         result(leader.ask(new Orders.Remind("far", DAY), LONG));
-
-        awaitFinding(leader, Kind.UPGRADE_PENDING, "timers do not fire (2 pending)", "held back by n3.");
-        nodes.run(ALL, "explain --wait").exits(0);
-        nodes.stop("n3");
-        MurmurationNode n3 = nodes.start("n3", TIMEOUT);
-        n3.start(third.group());
         await(() -> assertThat(metric("n1", "timers_fired_total")).isEqualTo(1));
 
         findsNothingWhileASlowHandlerSucceeds(leader, follower);

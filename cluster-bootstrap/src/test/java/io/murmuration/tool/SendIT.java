@@ -456,18 +456,6 @@ final class SendIT {
     }
 
     @Test
-    void belowLevel7NothingIsSent(@TempDir Path directory) throws IOException {
-        try (AdminNodes old = new AdminNodes(directory, "n1")) {
-            old.start("n1", old.seedOption(), "-Dmurmuration.admin.commands=*", "-Dmurmuration.feature-level-max=6")
-                    .start(Contacts.service(1));
-            old.run("n1", "shards --wait").exits(0);
-            Path file = Files.writeString(directory.resolve("lines.csv"), "contact,country\na/b,FR\n");
-
-            assertThat(old.run("n1", "send FillCountry --dry-run", file).err()).contains("below feature level 7");
-        }
-    }
-
-    @Test
     void aRunDoesNotContinueOnAnotherInstallation(@TempDir Path directory) throws IOException {
         send("FillCountry", "rehearsed", "contact,country\nrehearsed/1,FR\n").exits(0);
         try (AdminNodes other = new AdminNodes(directory, "n1")) {

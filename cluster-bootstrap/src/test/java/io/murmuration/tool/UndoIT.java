@@ -502,24 +502,6 @@ final class UndoIT {
     }
 
     @Test
-    void belowLevel8ThePrintedStepsUseTheSetting() throws Exception {
-        makeAMistake("n1", false, "-Dmurmuration.feature-level-max=7");
-
-        CommandRun undo = undo(timeOfMistake()).exits(0);
-
-        assertThat(undo.err()).contains("restart them with the option");
-        assertThat(undo.out()).doesNotContain("murmuration release");
-        stopNodes();
-        int chargedBefore = charged.size();
-        assertThat(run(linesOf(undo.out(), "murmuration restore ").get(0)).out())
-                .contains("--hold");
-        start(node -> words(linesOf(undo.out(), "n1: ").get(0).substring(4) + " -Dmurmuration.feature-level-max=7"));
-        String timers = linesOf(undo.out(), "murmuration timers").get(0);
-        await().atMost(LONG).until(() -> run(timers).out().contains("parked"));
-        assertThat(charged).hasSize(chargedBefore);
-    }
-
-    @Test
     void restoreUntilAddsNoOutcomesSoItsStepsHoldTheWorkAndNameUndo() throws Exception {
         makeAMistake("n1", false);
         holdAndArchive();

@@ -203,11 +203,6 @@ final class Failures {
     }
 
     private Problem unsupported(NotAppliedException failure, Source source, Outcome outcome) {
-        if (RefusalCause.of(failure.getMessage()) == RefusalCause.UPGRADE_PENDING) {
-            remind(RefusalCause.UPGRADE_PENDING, source, failure);
-            return lasting(retry(
-                    Code.UNAVAILABLE, outcome, "This command needs an upgrade that the service has not finished."));
-        }
         warn(source, failure);
         return Problem.of(Code.UNSUPPORTED, outcome, "The service cannot process this request." + SEE_LOG);
     }

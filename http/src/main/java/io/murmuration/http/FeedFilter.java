@@ -37,7 +37,7 @@ final class FeedFilter {
         followed.addAll(listedHomes());
     }
 
-    boolean needsHomes() {
+    private boolean needsHomes() {
         return only == null && caller.isScoped();
     }
 

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The id of a feed's server-sent event, which lists the offset of each shard of its stream. From feature level 8 it may
- * end with the caller's {@linkplain FeedFilter#homes homes}. Callers store it, so its form must never change.
+ * The id of a feed's server-sent event, which lists the offset of each shard of its stream. It may end with the
+ * caller's {@linkplain FeedFilter#homes homes}. Callers store it, so its form must never change.
  */
 final class FeedIds {
     /** Keeps an id within 4 KiB, which is half of what nginx and Pekko HTTP allow a header or a URL by default. */

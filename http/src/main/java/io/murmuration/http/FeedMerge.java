@@ -79,9 +79,6 @@ final class FeedMerge {
     private int turn;
     private boolean closed;
 
-    /** Whether an id of this stream, or the one that it resumes, has had a home. */
-    private boolean hadHome;
-
     /** The size of the events that were skipped after the last id. */
     private long skippedBytes;
 
@@ -94,7 +91,6 @@ final class FeedMerge {
         shards.forEach(shard -> lanes.add(new Lane(lanes.size(), shard)));
         this.offsets = new ArrayList<>(offsets);
         this.filter = filter;
-        this.hadHome = !filter.homes().isEmpty();
         this.budget = BodyBudget.of(system);
         this.dispatcher = system.dispatcher();
         this.connection = connection;
@@ -107,32 +103,22 @@ final class FeedMerge {
     synchronized CompletableFuture<String> open() {
         CompletableFuture<?>[] reads = new CompletableFuture<?>[OPENING_READS_MAX];
         Arrays.fill(reads, CompletableFuture.completedFuture(null));
-        CompletableFuture<?> levels = CompletableFuture.completedFuture(null);
         for (Lane lane : lanes) {
             if (!closed) {
                 lane.shard.subscribe(wake);
             }
             int slot = lane.index % reads.length;
-            if (filter.needsHomes() && !hadHome) {
-                levels = CompletableFuture.allOf(levels, learnLevel(lane));
-            }
             if (!isInState(lane)) {
                 reads[slot] = reads[slot].thenComposeAsync(previous -> confirm(lane), dispatcher);
             } else if (hasStateDue(lane)) {
                 reads[slot] = reads[slot].thenComposeAsync(previous -> readState(lane), dispatcher);
             }
         }
-        return CompletableFuture.allOf(levels, CompletableFuture.allOf(reads)).thenApply(confirmed -> id());
+        return CompletableFuture.allOf(reads).thenApply(confirmed -> id());
     }
 
-    private static CompletableFuture<Void> learnLevel(Lane lane) {
-        return lane.shard.learnLevel().completeOnTimeout(null, READ_TURN_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    /** A node with an earlier release would refuse an id with a home. */
     private synchronized String id() {
-        hadHome = hadHome || (!filter.homes().isEmpty() && lanes.stream().allMatch(lane -> lane.shard.allowsHomes()));
-        return FeedIds.of(offsets, hadHome ? filter.homes() : List.of());
+        return FeedIds.of(offsets, filter.homes());
     }
 
     private synchronized CompletableFuture<Void> confirm(Lane lane) {

@@ -339,7 +339,7 @@ public final class HttpApi {
 
     /**
      * Stores the caller's name in the log entry of each command, where a fold reads it with {@code Meta#caller}. This
-     * needs authentication, and names of at most 256 characters. A group below feature level 7 refuses such commands.
+     * needs authentication, and names of at most 256 characters.
      *
      * @return this builder
      */

@@ -7,16 +7,13 @@ import io.murmuration.FeedException;
 import io.murmuration.actor.feed.ClientFeed;
 import io.murmuration.actor.feed.FeedCursor;
 import io.murmuration.codec.ValueJson;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.http.json.FeedJson;
 import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.Partitions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
@@ -28,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedShard {
     static final int PAGE_BYTES = 32 << 10;
-    private static final Duration LEVEL_TIMEOUT = Duration.ofSeconds(10);
 
     final int number;
     final FeedText text;
@@ -39,7 +35,6 @@ final class SharedShard {
     private final Set<Runnable> streams = ConcurrentHashMap.newKeySet();
     private @Nullable FeedCursor<?> following;
     private volatile Object end = new Object();
-    private volatile int featureLevel;
 
     private SharedShard(Definition api, ClientFeed<?> feed, int number, FeedText text) {
         this.partitions = Scope.partitionsOf(api.client());
@@ -55,20 +50,6 @@ final class SharedShard {
         return IntStream.range(0, feed.shards())
                 .mapToObj(number -> new SharedShard(api, feed, number, text))
                 .toList();
-    }
-
-    /** Whether the shard is known to have no member that would refuse an id with {@link FeedFilter#homes}. */
-    boolean allowsHomes() {
-        return featureLevel >= FeatureLevel.BOUNDED_REPLIES;
-    }
-
-    /** Completes when that is known, or cannot be read now. */
-    CompletableFuture<Void> learnLevel() {
-        return allowsHomes()
-                ? CompletableFuture.completedFuture(null)
-                : feed.featureLevel(number, LEVEL_TIMEOUT)
-                        .thenAccept(level -> featureLevel = level)
-                        .exceptionally(unavailable -> null);
     }
 
     /** The latest known offset, or after a failure a value that equals no earlier one. */

@@ -10,27 +10,24 @@ import io.murmuration.testkit.jvm.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class QuotedKeyTest {
     private int port;
 
-    @ParameterizedTest
-    @ValueSource(ints = {5, 6})
-    void aKeyIsTheSameWithAndWithoutQuotes(int level, @TempDir Path data) throws IOException {
+    @Test
+    void aKeyIsTheSameWithAndWithoutQuotes(@TempDir Path data) throws IOException {
         try (MurmurationNode node = MurmurationNode.start(NodeConfig.load(
                 "-Dmurmuration.node=n1",
                 "-Dmurmuration.members.0=n1",
                 "-Dmurmuration.addresses.n1=127.0.0.1:" + FreePorts.take(1).get(0),
                 "-Dmurmuration.data-dir=" + data,
-                "-Dmurmuration.feature-level-max=" + level,
                 "-Dmurmuration.ask-timeout=40s",
                 "-Dmurmuration.bootstrap.management=off",
                 "-Dmurmuration.http.port=0"))) {
             Replica<Counters> counters = node.start(Group.of("counters", Counters.machine()));
-            // These overlap, and begin before the node knows its feature level.
+            // These overlap, and begin before the group is ready.
             var overlapping = Stream.of("k", "\"k\"", "k", "\"k\"")
                     .map(key -> counters.ask(IdempotencyKeys.scoped("", key), new Counters.Add("n", 1)))
                     .toList();
@@ -51,9 +48,7 @@ final class QuotedKeyTest {
             requireOneKey(-6, "Negative[current=5]", "\"d\"");
             requireOneKey(2, "key-reused", "\"a\"", "b\\");
             requireOneKey(1, "1 to 256 printable", "", '"' + "c".repeat(257) + '"');
-            if (level == 6) {
-                requireOneKey(1, "\"7\"", "\"e\";v=1", "e", "\"e\"", "\"e\";v=2");
-            }
+            requireOneKey(1, "\"7\"", "\"e\";v=1", "e", "\"e\"", "\"e\";v=2");
         }
     }
 

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 
 /** One node for all tests of a JVM, which stops with it. Each test uses its own counters. */
 final class TestNode {
-    static final MurmurationNode NODE = start("latest");
+    static final MurmurationNode NODE = start();
     static final Replica<Counters> COUNTERS = NODE.start(Group.of("counters", Counters.machine()));
 
     static {
@@ -24,7 +24,7 @@ final class TestNode {
 
     private TestNode() {}
 
-    static MurmurationNode start(String featureLevelMax) {
+    private static MurmurationNode start() {
         try {
             return MurmurationNode.start(NodeConfig.load(
                     "-Dmurmuration.node=n1",
@@ -33,7 +33,6 @@ final class TestNode {
                     "-Dmurmuration.data-dir="
                             + Files.createTempDirectory(Files.createDirectories(Path.of("target")), "node"),
                     "-Dmurmuration.bootstrap.management=off",
-                    "-Dmurmuration.feature-level-max=" + featureLevelMax,
                     "-Dmurmuration.http.port=0"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

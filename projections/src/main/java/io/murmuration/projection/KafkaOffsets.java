@@ -41,10 +41,10 @@ final class KafkaOffsets {
     /** Longer than another shard's abandoned transaction can hide the end of the topic. */
     private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
-    /** A header, because 0.4.0 reads the whole value as the position. */
+    /** The record's value is the position alone. */
     private static final String TOPIC_HEADER = "murmuration-topic";
 
-    /** A position, and the {@link KafkaTopic#identity} that it belongs to. 0.4.0 stores no identity. */
+    /** A position, and the {@link KafkaTopic#identity} that it belongs to. A record of 0.4.0 has none. */
     record Stored(String position, @Nullable String topic) {}
 
     private KafkaOffsets() {}

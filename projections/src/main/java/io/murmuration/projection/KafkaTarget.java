@@ -166,7 +166,7 @@ final class KafkaTarget<E> implements Target<E> {
         return identity.equals(earlier.topic()) ? earlier.position() : "";
     }
 
-    /** 0.4.0 knows only the first. The second survives while another release of the application uses another topic. */
+    /** The second record survives while another release of the application uses another topic. */
     private List<ProducerRecord<byte[], byte[]>> offsetRecords(String to) {
         return List.of(KafkaOffsets.record(id, to, identity), KafkaOffsets.record(topicKey(id), to, identity));
     }

@@ -246,16 +246,6 @@ final class HoldIT {
     }
 
     @Test
-    void belowLevel8TheCommandsNameTheSetting(@TempDir Path folder) throws IOException {
-        nodes = new Nodes(folder, 1);
-        start("-Dmurmuration.feature-level-max=7");
-
-        assertThat(nodes.admin(1, "hold timers effects --confirm shop"))
-                .contains("Nothing was changed", "--hold timers,effects");
-        assertThat(nodes.admin(1, "release --confirm shop --json")).contains("hold_unsupported", "murmuration.hold");
-    }
-
-    @Test
     void workWaitsUntilItIsDiscardedOrReleased(@TempDir Path folder) throws IOException {
         nodes = new Nodes(folder, 1);
         String ann = keysIn(0).get(0);

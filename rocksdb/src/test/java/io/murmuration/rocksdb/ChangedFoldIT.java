@@ -49,8 +49,6 @@ final class ChangedFoldIT {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final String ALARM = "gives other results";
 
-    private static final String FOLDING = "-Dmurmuration.feature-level-max=6";
-
     @TempDir
     Path folder;
 
@@ -87,6 +85,16 @@ final class ChangedFoldIT {
                 .build(Balance.class);
     }
 
+    /** Each shard has the sum of its credits and their bonuses. */
+    private static ShardedGroup<Long> totals(long bonus) {
+        StateMachine<Long> machine = StateMachine.startingFrom(0L)
+                .on(Credit.class, (total, credit, meta) -> Applied.of(total + credit.amount() + bonus))
+                .answering(Balance.class, (total, query) -> total)
+                .covering(Credit.class, Balance.class);
+        return ShardedGroup.of("wallets", machine, Credit.class, Credit::account, new ShardSettings(2, 1))
+                .routing(Balance.class, Balance::account);
+    }
+
     /** A plain state of this many balances, each of which is the sum of all credits and their bonuses. */
     private static Group<Book> book(String name, int size, LongSupplier bonus) {
         return Group.of(
@@ -103,7 +111,7 @@ final class ChangedFoldIT {
     void entitiesKeepTheirPastAndUseTheChangedFoldFromThenOn() {
         try (LocalCluster cluster = new LocalCluster(folder, 1)) {
             recordTransfer(cluster);
-            assertThat(checkRelease(cluster.dataDirectory(1)))
+            assertThat(checkRelease(cluster.dataDirectory(1), "changedWallets"))
                     .contains(ALARM, "The replay has compared", "Differences: 1. Verdict: needs a step.");
 
             Replica<?> changed = cluster.start(1, "disk").start(changedWallets());
@@ -114,15 +122,11 @@ final class ChangedFoldIT {
     }
 
     /** Leaves a backup, and a stopped node with a later transfer in its log, in which the kit finds the change. */
-    private void recordTransfer(LocalCluster cluster, String... options) {
+    private void recordTransfer(LocalCluster cluster) {
         Group<?> first = Group.of("wallets", wallets(1));
-        Replica<?> replica = cluster.start(1, "disk", options).start(first);
+        Replica<?> replica = cluster.start(1, "disk").start(first);
         join(replica.ask(new Credit("a", 100), LONG));
-        join(replica.admin().snapshot(LONG));
-        join(join(replica.admin().backup(LONG))
-                .source()
-                .runWith(
-                        FileIO.toPath(folder.resolve("backup")), cluster.node(1).system()));
+        backUp(cluster, replica);
         transfer(replica);
         cluster.stop(1);
         assertThat(ReplayTestKit.check(cluster.dataDirectory(1), first).commands())
@@ -131,22 +135,34 @@ final class ChangedFoldIT {
                 .hasMessageContainingAll(ALARM, "the entities", "Transfer");
     }
 
-    @Test
-    void entitiesAtLevel6StopUntilTheChangeIsAccepted() {
-        Group<?> changed = changedWallets();
-        try (LocalCluster cluster = new LocalCluster(folder, 1)) {
-            recordTransfer(cluster, FOLDING);
-            assertThat(checkRelease(cluster.dataDirectory(1))).contains(ALARM, "Differences: 1. Verdict: breaking.");
+    private void backUp(LocalCluster cluster, Replica<?> replica) {
+        join(replica.admin().snapshot(LONG));
+        join(join(replica.admin().backup(LONG))
+                .source()
+                .runWith(
+                        FileIO.toPath(folder.resolve("backup")), cluster.node(1).system()));
+    }
 
-            Replica<?> stopped = cluster.start(1, "disk", FOLDING).start(changed);
-            String range = alarmOf(stopped).replaceAll("(?s).*\\[\"(wallets:.*)\"].*", "$1");
-            assertThatThrownBy(() -> join(stopped.query(new Balance("a"), Duration.ofMillis(200))))
+    @Test
+    void aPlainStateStopsUntilTheChangeIsAccepted() {
+        Group<Book> changed = changedBook();
+        try (LocalCluster cluster = new LocalCluster(folder, 1)) {
+            Replica<Book> first = cluster.start(1, "heap").start(book("book", 1, () -> 0));
+            join(first.ask(new Credit("", 100), LONG));
+            backUp(cluster, first);
+            join(first.ask(new Credit("", 1), LONG));
+            cluster.stop(1);
+            assertThat(checkRelease(cluster.dataDirectory(1), "changedBook")).contains(ALARM, "Verdict: breaking.");
+
+            Replica<Book> stopped = cluster.start(1, "heap").start(changed);
+            String range = alarmOf(stopped).replaceAll("(?s).*\\[\"(book:.*)\"].*", "$1");
+            assertThatThrownBy(() -> join(stopped.readIndexed(Book::balances, Duration.ofMillis(200))))
                     .hasMessageContaining(ALARM);
             cluster.stop(1);
 
-            Replica<?> accepted = cluster.start(1, "disk", FOLDING, "-Dmurmuration.accept-changed-replay.0=" + range)
+            Replica<Book> accepted = cluster.start(1, "heap", "-Dmurmuration.accept-changed-replay.0=" + range)
                     .start(changed);
-            assertThat(join(accepted.query(new Balance("a"), LONG))).isEqualTo(70);
+            assertThat(join(accepted.readIndexed(Book::balances, LONG)).value()).containsExactly(106L);
             long end = Long.parseLong(range.substring(range.indexOf('-') + 1));
             await().atMost(LONG).until(() -> join(accepted.status()).snapshot() >= end);
             cluster.stop(1);
@@ -174,14 +190,12 @@ final class ChangedFoldIT {
 
     @Test
     @Tag("slow")
-    void aShardAtLevel6KeepsItsDataUntilTheRollback() {
-        ShardedGroup<Entities<Long>> wallets =
-                ShardedGroup.of("wallets", wallets(1), ShardSettings.ofShards(2).withReplicationFactor(1));
-        ShardedGroup<Entities<Long>> changed = wallets.withMachine(wallets(2));
+    void aShardOfAPlainStateKeepsItsDataUntilTheRollback() {
+        ShardedGroup<Long> wallets = totals(0);
+        ShardedGroup<Long> changed = totals(5);
         try (LocalCluster cluster = new LocalCluster(folder, 1)) {
-            ShardedService service = cluster.start(1, "heap", FOLDING).start(wallets);
+            ShardedService service = cluster.start(1, "heap").start(wallets);
             join(service.ask(new Credit("a", 100), LONG));
-            transfer(service);
             cluster.stop(1);
             Path dataDirectory = cluster.dataDirectory(1);
             // sample replay begins
@@ -193,15 +207,15 @@ final class ChangedFoldIT {
             assertThatThrownBy(() -> ReplayTestKit.check(dataDirectory, Group.of("other", wallets(1))))
                     .hasMessageContaining("no replica of \"other\"");
 
-            ShardedService stopped = cluster.start(1, "heap", FOLDING).start(changed);
+            ShardedService stopped = cluster.start(1, "heap").start(changed);
             await().atMost(LONG)
                     .untilAsserted(() -> assertThatThrownBy(
                                     () -> join(stopped.query(new Balance("a"), Duration.ofMillis(300))))
                             .hasMessageContaining(ALARM));
             cluster.stop(1);
 
-            assertThat(join(cluster.start(1, "heap", FOLDING).start(wallets).query(new Balance("a"), LONG)))
-                    .isEqualTo(40);
+            assertThat(join(cluster.start(1, "heap").start(wallets).query(new Balance("a"), LONG)))
+                    .isEqualTo(100);
         }
     }
 
@@ -214,7 +228,6 @@ final class ChangedFoldIT {
             for (int n = 1; n <= 3; n++) {
                 replicas.add(cluster.start(n, "heap").start(book("book", 1, System::nanoTime)));
             }
-            await().atMost(LONG).until(() -> join(replicas.get(0).status()).featureLevel() >= 6);
             join(replicas.get(0).ask(new Credit("", 1), LONG));
             // A reseed must not take these snapshots, because the entries after them would raise the alarm again.
             replicas.forEach(each -> join(each.admin().snapshot(LONG)));
@@ -297,18 +310,22 @@ final class ChangedFoldIT {
         return Collections.frequency(manifests, "sn");
     }
 
+    private static Group<Book> changedBook() {
+        return book("book", 1, () -> 5);
+    }
+
     private static Group<?> changedWallets() {
         return Group.of("wallets", wallets(2));
     }
 
-    private String checkRelease(Path dataDirectory) {
+    private String checkRelease(Path dataDirectory, String definition) {
         StringWriter printed = new StringWriter();
         new CommandLine(new CheckReleaseCommand())
                 .setOut(new PrintWriter(printed))
                 .execute(
                         folder.resolve("backup").toString(),
                         "--replay=" + dataDirectory,
-                        "--definition=" + getClass().getName() + ".changedWallets");
+                        "--definition=" + getClass().getName() + "." + definition);
         return printed.toString();
     }
 

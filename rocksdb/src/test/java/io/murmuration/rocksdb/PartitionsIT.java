@@ -153,26 +153,6 @@ final class PartitionsIT {
         assertThat(join(hostOnAll("").get(0).query(new Read("acme/a"), LONG))).isEqualTo("kept");
     }
 
-    @Test
-    void onlyAnAcceptedRuleRaisesTheFeatureLevel() {
-        join(cluster.start(1, "disk", "--members", "n1", "-Dmurmuration.feature-level-max=6")
-                .start(notes("", 1))
-                .ready());
-        assertStartsNoShard(start(1, "/"));
-        assertThat(placementLevel()).isEqualTo(6);
-
-        join(start(1, "").ready());
-        await().atMost(LONG).until(() -> placementLevel() > 6);
-    }
-
-    private int placementLevel() {
-        return join(Murmuration.get(cluster.node(1).system())
-                        .host()
-                        .replica("notes-placement")
-                        .status())
-                .featureLevel();
-    }
-
     private List<ShardedService> hostOnAll(String separator) {
         return List.of(host(1, separator), host(2, separator), host(3, separator));
     }

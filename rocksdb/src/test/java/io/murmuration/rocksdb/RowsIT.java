@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("parallel")
 final class RowsIT {
     private static final Duration LONG = Duration.ofMinutes(1);
-    private static final String LEVEL_SIX = "-Dmurmuration.feature-level-max=6";
     private static final Table<Line> LINES = Table.of("lines", Line.class);
     private static final Index<Line, Integer> NUMBER =
             LINES.index("number", Line::number).addedIn(1);
@@ -155,29 +154,6 @@ final class RowsIT {
     }
 
     @Test
-    void atLevelSixABuildThatMeetsABadRowShowsItsProgressAndContinuesAfterARetry() {
-        cluster = new LocalCluster(folder, 1);
-        var first = start(1, books(), LEVEL_SIX);
-        join(first.ask(new Write("b", 0, 600, 1), LONG));
-        join(first.ask(new Write("a", 600, 1, 2_000), LONG));
-        var books = start(
-                1,
-                books().index(NUMBER)
-                        .index(LINES.index("text", Line::text).addedIn(1))
-                        .version(1),
-                LEVEL_SIX);
-        PendingWork.Timer timer = awaitSetAside(books);
-        assertThat(timer.error()).contains("a (row r600 of lines)", "the limit is 1024");
-        assertThat(join(books.explain()).toString()).contains("lines.text@1 is being built (512 of about 601 rows)");
-        assertThatThrownBy(() -> join(books.admin().pendingWork().discardTimer(timer.id(), LONG)))
-                .hasMessageContaining("cannot be discarded");
-        join(books.ask(new Write("a", 600, 1, 1), LONG));
-        join(books.admin().pendingWork().retryTimers(LONG));
-        await().atMost(LONG).until(() -> join(books.status()).timers() == 0);
-        assertThat(join(books.admin().verify(LONG)).consistent()).isTrue();
-    }
-
-    @Test
     void theLogKeepsNoCommandOfADroppedTableForNewMembers() {
         String tail = "-Dmurmuration.tail-bytes-max=64MiB";
         cluster = new LocalCluster(folder, 2);
@@ -216,70 +192,6 @@ final class RowsIT {
         assertThat(awaitSetAside(start(1, books().version(1, (from, to) -> new Write("a", 0, 100, 100_000))))
                         .error())
                 .contains("more than 4,194,304 bytes");
-    }
-
-    @Test
-    void atLevelSixAReleaseThatChangesOrForgetsAnIndexIsFound() {
-        cluster = new LocalCluster(folder, 1);
-        var first = start(1, books().index(TITLE), LEVEL_SIX);
-        join(first.ask(new Rename("a", "Title"), LONG));
-        join(first.admin().snapshot(LONG));
-        var changed = start(
-                1,
-                books().index(Index.of("title", Book.class, book -> book.title().length())),
-                LEVEL_SIX);
-        assertThatThrownBy(() -> join(changed.query(new Titles(), LONG))).hasMessageContaining("does not match");
-        assertThat(join(changed.admin().verify(LONG)).unanswered().get("n1"))
-                .startsWith("An index does not match its rows: title.");
-        var forgotten = start(1, books(), LEVEL_SIX);
-        await().atMost(LONG)
-                .ignoreExceptions()
-                .untilAsserted(
-                        () -> assertThat(join(forgotten.explain()).toString()).contains("The index title is stored"));
-    }
-
-    @Test
-    void rowsWaitForFeatureLevelSixWhichAlsoBuildsTheIndicesOfEntities() {
-        cluster = new LocalCluster(folder, 2);
-        String held = "-Dmurmuration.feature-level-max=5";
-        start(2, books(), held);
-        var first = start(1, books(), held);
-        join(first.ask(new Rename("a", "Title"), LONG));
-        assertThatThrownBy(() -> join(first.ask(new Write("a", 0, 1, 1), LONG)))
-                .hasMessageContaining("need feature level 6");
-        join(first.query(new Title("a"), LONG));
-        join(first.admin().snapshot(LONG)); // only the other member replays the command
-        start(2, books().index(TITLE));
-        var books = start(1, books().index(TITLE));
-        await().atMost(LONG)
-                .ignoreExceptions()
-                .until(() -> join(books.query(new Titles())).values().equals(List.of(new Book("Title"))));
-        assertThat(join(books.admin().verify(LONG)).consistent()).isTrue();
-    }
-
-    @Test
-    void membersWithoutAHashStayAtLevelSixUntilThatIsAccepted() {
-        cluster = new LocalCluster(folder, 2);
-        var members = List.of(start(1, books().index(TITLE), LEVEL_SIX), start(2, books().index(TITLE), LEVEL_SIX));
-        join(members.get(0).ask(new Rename("a", "Title"), LONG));
-        for (var member : members) {
-            join(member.query(new Title("a"), LONG));
-            join(member.admin().snapshot(LONG));
-        }
-        Index<Book, Integer> changed =
-                Index.of("title", Book.class, book -> book.title().length());
-
-        var held = List.of(start(1, books().index(changed)), start(2, books().index(changed)));
-        await().atMost(LONG)
-                .untilAsserted(() -> assertThat(held)
-                        .anySatisfy(member -> assertThat(join(member.explain()).toString())
-                                .contains("n1: An index does not match", "accept-missing-hashes = [\"books\"]")));
-        assertThat(join(held.get(0).status()).featureLevel()).isEqualTo(6);
-
-        String accept = "-Dmurmuration.accept-missing-hashes.0=boo*";
-        start(1, books().index(changed), accept);
-        var books = start(2, books().index(changed), accept);
-        await().atMost(LONG).until(() -> join(books.status()).featureLevel() == 8);
     }
 
     private static void discardFailing(Replica<?> books) {

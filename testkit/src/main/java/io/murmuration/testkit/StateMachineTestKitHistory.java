@@ -6,7 +6,6 @@ import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Verification;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
@@ -368,7 +367,7 @@ final class StateMachineTestKitHistory<S> {
 
     private static Verification<EncodedState> snapshot(Codec codec, Object state) {
         try {
-            return codec.encodeAndVerifyState(state, Integer.MAX_VALUE, FeatureLevel.LATEST);
+            return codec.encodeAndVerifyState(state, Integer.MAX_VALUE);
         } catch (Codec.CodecException e) {
             throw new AssertionError("The state " + state + " cannot be encoded: " + e.getMessage(), e);
         }

@@ -24,22 +24,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/**
- * Measures timers, idempotency keys, dry runs and the replay check. Each side of a comparison is a group in the same
- * three JVMs.
- */
+/** Measures timers, idempotency keys and dry runs. Each side of a comparison is a group in the same three JVMs. */
 @Command(
         name = "run features",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         showDefaultValues = true,
-        description = "Measures timers, idempotency keys, dry runs and the replay check on three local processes"
-                + " with 4 GiB of heap each.")
+        description =
+                "Measures timers, idempotency keys and dry runs on three local processes" + " with 4 GiB of heap each.")
 final class FeatureBenchmark implements Callable<Integer> {
     private static final int OPEN = 64;
     private static final Load PLAIN = new Load("add", "plain", OPEN, 0);
     private static final Load KEYED = new Load("add-keyed", "keyed", OPEN, 0);
-    private static final Load CARTS = new Load("fill", "carts", OPEN, 0);
     private static final int FIRING_MILLIS = 4_000;
     private static final int FIRING_TIMERS = 210;
 
@@ -48,7 +44,6 @@ final class FeatureBenchmark implements Callable<Integer> {
         HEAP,
         LATENESS,
         DRY,
-        REPLAY,
         KEYS,
         TIMERS
     }
@@ -62,7 +57,7 @@ final class FeatureBenchmark implements Callable<Integer> {
     @Option(names = "--warm-up", description = "Seconds of mixed load before the first window.")
     private int warmUp = 150;
 
-    @Option(names = "--repeat", description = "Rounds of each measurement; five times as many for dry and replay.")
+    @Option(names = "--repeat", description = "Rounds of each measurement; five times as many for dry.")
     private int repeat = 5;
 
     @Option(names = "--timers", description = "Pending timers, which are compared with a tenth as many.")
@@ -116,22 +111,12 @@ final class FeatureBenchmark implements Callable<Integer> {
     }
 
     private void measure(FeatureCluster cluster, PrintWriter out) throws Exception {
-        cluster.addUncheckedGroups();
         Load few = timerChanges("few", timers / 10);
         cluster.inBulk("schedule", few.group(), few.ids());
         if (parts.contains(Part.HEAP)) {
             heap(cluster, out);
         }
-        List<Load> mix = List.of(
-                PLAIN,
-                KEYED,
-                CARTS,
-                unchecked(CARTS),
-                unchecked(PLAIN),
-                few,
-                adds("dry", OPEN),
-                adds("dry", 1),
-                adds("plain", 1));
+        List<Load> mix = List.of(PLAIN, KEYED, few, adds("dry", OPEN), adds("dry", 1), adds("plain", 1));
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(warmUp);
         for (int turn = 0; System.nanoTime() < end; turn++) {
             cluster.slice(mix.get(turn % mix.size()));
@@ -147,14 +132,6 @@ final class FeatureBenchmark implements Callable<Integer> {
                     () -> cluster.slice(adds("dry", open)),
                     () -> cluster.slice(adds("plain", open)));
         }
-        for (Load load : parts.contains(Part.REPLAY) ? List.of(PLAIN, CARTS) : List.<Load>of()) {
-            Pairs.compare(
-                    out,
-                    "Digests for the replay check against none, " + load.group(),
-                    5 * repeat,
-                    () -> cluster.slice(load),
-                    () -> cluster.slice(unchecked(load)));
-        }
         if (parts.contains(Part.KEYS)) {
             long retained = awaitEviction(cluster);
             cycles(cluster, out, "Keyed against unkeyed, at least " + retained + " keys retained", KEYED, PLAIN);
@@ -168,11 +145,6 @@ final class FeatureBenchmark implements Callable<Integer> {
             cluster.awaitPending(few.group(), timers / 10, 3 * Math.sqrt(timers / 10.0));
         }
         out.println("All checks passed.");
-    }
-
-    /** The same load on a group that stays at feature level 5. */
-    private static Load unchecked(Load load) {
-        return new Load(load.verb(), load.group() + "-unchecked", load.open(), load.ids());
     }
 
     private static Load adds(String group, int open) {

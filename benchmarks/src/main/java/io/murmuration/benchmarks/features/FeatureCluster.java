@@ -10,7 +10,6 @@ import io.murmuration.benchmarks.measure.Recorder.Measured;
 import io.murmuration.testkit.jvm.JvmNode;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -18,9 +17,6 @@ import java.util.stream.IntStream;
 
 /** Sends requests to running {@link FeatureNode}s and checks the results. The first node leads and generates load. */
 final class FeatureCluster {
-    /** The last feature level without the replay check. */
-    static final int UNCHECKED_LEVEL = 5;
-
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int SLICE_MILLIS = 500;
     private static final int IDS_PER_COMMAND = 1_000;
@@ -55,22 +51,6 @@ final class FeatureCluster {
                 measured.failures() == 0,
                 measured.failures() + " failures in \"" + request + "\": " + measured.failure());
         return measured;
-    }
-
-    /** Restarts the nodes with a lower feature level, which applies only to the groups that they then add. */
-    void addUncheckedGroups() throws Exception {
-        for (String group : List.of("plain", "carts", "few", "many", "firing", "dry", "keyed")) {
-            for (int tries = 0; Collections.min(numbers("level " + group)) <= UNCHECKED_LEVEL; tries++) {
-                check(tries < 600, "Group " + group + " has not activated the replay check.");
-                TimeUnit.MILLISECONDS.sleep(100);
-            }
-            numbers("count " + group);
-        }
-        cluster.nodes().forEach(JvmNode::kill);
-        cluster.nodes()
-                .forEach(node -> node.options("-Dmurmuration.feature-level-max=" + UNCHECKED_LEVEL)
-                        .begin());
-        cluster.nodes().forEach(node -> node.awaitReady(TIMEOUT));
     }
 
     /** Measures one short window. */

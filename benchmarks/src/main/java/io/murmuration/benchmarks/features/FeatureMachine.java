@@ -3,23 +3,16 @@ package io.murmuration.benchmarks.features;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.Entities;
-import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Meta;
-import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.ThreadLocalRandom;
 
-/** A counter of applied commands, which can also schedule and cancel timers, and a table of such counters. */
+/** A counter of applied commands, which can also schedule and cancel timers. */
 final class FeatureMachine {
     static final int DAY_MILLIS = 86_400_000;
-    /** As many as fit on one page. */
-    private static final int CARTS = 250;
 
     private FeatureMachine() {}
 
@@ -41,34 +34,6 @@ final class FeatureMachine {
 
     /** A timer's command, with its due time on the leader's wall clock. */
     record Expire(long dueMillis) implements Change {}
-
-    record Cart(long total, String owner, Map<String, Long> items) {}
-
-    /** Counts the commands of all carts. */
-    record Filled() implements Query<Long> {}
-
-    record Fill(String cart) implements Command<Long> {}
-
-    /** Entities that hold a map of four entries. */
-    static StateMachine<Entities<Cart>> carts() {
-        return Entities.startingFrom(new Cart(0, "", Map.of()), Fill.class, Fill::cart)
-                .on(Fill.class, (cart, fill, meta) -> {
-                    long total = cart.total() + 1;
-                    return Applied.of(
-                            new Cart(total, fill.cart(), Map.of("a", total, "b", 2L, "c", 3L, "d", 4L)), total);
-                })
-                .paging(
-                        Filled.class,
-                        query -> KeyRange.all().limitedTo(CARTS),
-                        (page, query) -> page.entries().stream()
-                                .mapToLong(each -> each.entity().total())
-                                .sum())
-                .build(Filled.class);
-    }
-
-    static Fill randomFill() {
-        return new Fill(key(ThreadLocalRandom.current().nextInt(CARTS)));
-    }
 
     static StateMachine.Builder<Long> builder() {
         return StateMachine.startingFrom(0L)

@@ -6,7 +6,6 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.murmuration.Group;
-import io.murmuration.GroupSettings;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.benchmarks.CounterLoad;
@@ -68,11 +67,6 @@ final class FeatureNode {
                         .retainingKeys(MachineOptions.Retention.DEFAULT.time(), keyBytes)
                         .covering(Change.class));
         machines.forEach((name, machine) -> groups.put(name, node.start(Group.of(name, machine))));
-        groups.put("carts", node.start(Group.of("carts", FeatureMachine.carts())));
-        if (GroupSettings.from(node.system().settings().config()).featureLevelMax() == FeatureCluster.UNCHECKED_LEVEL) {
-            groups.put("plain-unchecked", node.start(Group.of("plain-unchecked", plain)));
-            groups.put("carts-unchecked", node.start(Group.of("carts-unchecked", FeatureMachine.carts())));
-        }
         Murmuration.get(node.system()).metrics().bindTo(meters);
     }
 
@@ -91,14 +85,12 @@ final class FeatureNode {
             case "lead" -> lead(group);
             case "count" -> count(group);
             case "snapshot" -> group.status().thenApply(status -> status.snapshot());
-            case "level" -> group.status().thenApply(status -> status.featureLevel());
             case "pending" -> completedFuture(pending(group));
             case "heap" -> count(group).thenApplyAsync(caughtUp -> liveHeap());
             case "schedule" -> group.ask(new ScheduleMany(n[0], n[1], n[2], n[3]));
             case "cancel" -> group.ask(new CancelMany(n[0], n[1]));
             case "probe" -> group.ask("probe", ADD);
             case "add" -> closedLoop(n, () -> group.ask(ADD));
-            case "fill" -> closedLoop(n, () -> group.ask(FeatureMachine.randomFill()));
             case "add-keyed" -> closedLoop(n, () -> group.ask(newKey(), ADD));
             case "change-timers" -> closedLoop(n, () -> group.ask(timerChange(n[2])));
             case "add-at-rate" ->
@@ -111,9 +103,7 @@ final class FeatureNode {
     }
 
     private static CompletionStage<Long> count(Replica<?> group) {
-        return group.supports(FeatureMachine.Filled.class)
-                ? group.query(new FeatureMachine.Filled())
-                : group.read(Long.class::cast);
+        return group.read(Long.class::cast);
     }
 
     private static CompletionStage<Long> lead(Replica<?> group) {

@@ -105,12 +105,11 @@ final class ArchiveRoutes {
         if (interval.compareTo(Pins.INTERVAL_MAX) > 0) {
             throw ApiException.badRequest("\"intervalMillis\" must be at most " + Pins.INTERVAL_MAX.toMillis() + ".");
         }
-        String archiver = body.optionalName("archiver").orElse(null);
-        if (archiver != null && !archiver.matches(Pins.ARCHIVER)) {
+        String archiver = body.name("archiver");
+        if (!archiver.matches(Pins.ARCHIVER)) {
             throw ApiException.badRequest("\"archiver\" must be eight hexadecimal digits, such as 0a1b2c3d.");
         }
-        Duration age =
-                body.has("ageMillis") ? Duration.ofMillis(Math.min(body.index("ageMillis"), AGE_MILLIS_MAX)) : null;
+        Duration age = Duration.ofMillis(Math.min(body.index("ageMillis"), AGE_MILLIS_MAX));
         Pins pins =
                 new Pins(archiver, timeline, body.indices("indices"), interval, body.index("restorableMillis"), age);
         node.replicas().forEach(replica -> archive(replica).pin(pins));

@@ -18,7 +18,6 @@ import io.murmuration.bootstrap.admin.json.GroupDocuments.Reseeded;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.SnapshotTaken;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.Transferred;
 import io.murmuration.bootstrap.health.HealthRules;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.request.SystemCommand.Kind;
 import java.time.Duration;
@@ -223,12 +222,6 @@ record GroupActions(LocalNode node, Backups backups, Replica<?> replica, Deadlin
     private static CompletionStage<Void> aboutOutcomes(CompletionStage<Void> logged) {
         return logged.exceptionally(failure -> {
             Throwable cause = ApiException.unwrap(failure);
-            if (cause instanceof NotAppliedException.Unsupported) {
-                throw ApiException.declined(
-                        "The outcomes of a restore need feature level " + FeatureLevel.BOUNDED_REPLIES
-                                + ", which is active once all members run this release and none holds it back with"
-                                + " murmuration.feature-level-max.");
-            }
             throw cause instanceof NotAppliedException.Rejected rejected
                     ? ApiException.declined(rejected.reason())
                     : ApiException.of(failure);

@@ -1,11 +1,9 @@
 package io.murmuration.bootstrap.admin;
 
 import io.murmuration.GroupClient;
-import io.murmuration.NotAppliedException;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.HeldShard;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.HoldChanged;
 import io.murmuration.bootstrap.health.ReplicaSurvey;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.data.HoldAccess;
 import io.murmuration.data.HoldChange;
@@ -33,7 +31,7 @@ final class Holds {
         List<HoldChange> shards = HoldChange.start(access, holds, work, body.timeout(), HoldChange.TICK);
         return Operations.Work.of(
                 ReplicaSurvey.<HoldChange.Result>all(Documents.map(shards, HoldChange::result))
-                        .thenApply(results -> document(store.group(), holds, work, results)),
+                        .thenApply(results -> document(store.group(), results)),
                 () -> progress(shards));
     }
 
@@ -61,19 +59,7 @@ final class Holds {
                 .collect(Collectors.joining(" "));
     }
 
-    private static HoldChanged document(
-            String name, boolean holds, Set<HeldWork> work, List<HoldChange.Result> results) {
-        String unsupported = "A stored hold needs feature level " + FeatureLevel.BOUNDED_REPLIES
-                + ", which is active once all members run this release and none holds it back with"
-                + " murmuration.feature-level-max. Until then, "
-                + (holds
-                        ? "restart every node with --hold "
-                                + HeldWork.words(work).replace(" ", "") + " (the setting " + HeldWork.KEY + ")."
-                        : "remove " + HeldWork.words(work) + " from the setting " + HeldWork.KEY
-                                + " (--hold), and restart the nodes.");
-        if (results.stream().allMatch(each -> each.failure() instanceof NotAppliedException.Unsupported)) {
-            throw new ApiException(409, "hold_unsupported", "Nothing was changed in " + name + ". " + unsupported);
-        }
+    private static HoldChanged document(String name, List<HoldChange.Result> results) {
         Map<String, List<String>> settings = new TreeMap<>();
         List<HeldShard> shards = new ArrayList<>();
         for (HoldChange.Result each : results) {
@@ -83,9 +69,7 @@ final class Holds {
                 settings.put(report.leader(), words(HeldWork.ofBits(report.setting())));
             }
             Throwable failure = each.failure();
-            String error = failure instanceof NotAppliedException.Unsupported
-                    ? unsupported
-                    : failure == null ? null : ApiException.messageOf(failure);
+            String error = failure == null ? null : ApiException.messageOf(failure);
             shards.add(new HeldShard(
                     each.shard(),
                     status == null ? 0 : status.index(),

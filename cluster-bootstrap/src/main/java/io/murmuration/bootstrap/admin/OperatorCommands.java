@@ -10,7 +10,6 @@ import io.murmuration.codec.ValueJson;
 import io.murmuration.codec.json.BadValue;
 import io.murmuration.core.apply.entities.RowCodec;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.data.DataAccess;
 import io.murmuration.data.KeyRoomQuery;
@@ -150,12 +149,6 @@ final class OperatorCommands {
                                 : Documents.object().put("error", ApiException.messageOf(failure))))
                 .toList();
         return ReplicaSurvey.all(rooms).thenApply(all -> {
-            if (all.stream()
-                    .anyMatch(room -> room.path("level").asInt(FeatureLevel.LATEST) < FeatureLevel.LOGGED_RESULTS)) {
-                throw ApiException.declined(store.group() + " cannot record the operator as a caller"
-                        + " below feature level 7, so nothing is sent. Finish its upgrade, or send the commands"
-                        + " through your application.");
-            }
             ObjectNode json =
                     Documents.object().put("entities", machine.options().entities());
             reader.names().forEach(json.putArray("fields")::add);

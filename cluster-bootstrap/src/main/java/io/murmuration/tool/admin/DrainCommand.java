@@ -60,7 +60,6 @@ public final class DrainCommand extends RemoteCommand {
         }
         // Asking first tells an unreachable node from an unknown outcome.
         var report = other == null ? statuses(onlyNode()) : firstAnswer(connection.open(), this::withServices);
-        // An older node lists no services, and would refuse the field.
         movesReplicas = !leadersOnly && report.value().hasServices();
         ObjectNode body = Output.object();
         group().ifPresent(group -> body.put("group", group));

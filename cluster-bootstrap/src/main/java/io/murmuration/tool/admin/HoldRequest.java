@@ -3,8 +3,6 @@ package io.murmuration.tool.admin;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.HeldShard;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.HoldChanged;
 import io.murmuration.machine.internal.HeldWork;
-import io.murmuration.tool.cli.CommandException;
-import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient;
 import io.murmuration.tool.client.NodeClient.Response;
@@ -20,25 +18,11 @@ public final class HoldRequest {
     /** Returns when every shard has confirmed the change, or the command's timeout has passed. */
     public static Response<HoldChanged> send(
             RemoteCommand command, NodeClient node, String name, boolean hold, Set<HeldWork> work) {
-        try {
-            return command.changeQuietly(
-                    node,
-                    "stores/" + name + (hold ? "/hold" : "/release"),
-                    Output.object().put("work", HeldWork.words(work)),
-                    HoldChanged.class);
-        } catch (CommandException failure) {
-            if (!failure.code().equals("unknown_route")) {
-                throw failure;
-            }
-            throw new CommandException(
-                    ExitCodes.PROBLEM,
-                    "hold_unsupported",
-                    "The release on " + node.url() + " cannot store a hold, so nothing was changed. Restart every node "
-                            + (hold
-                                    ? "with --hold " + HeldWork.words(work).replace(" ", "")
-                                    : "without " + HeldWork.words(work) + " in --hold")
-                            + " (the setting " + HeldWork.KEY + ").");
-        }
+        return command.changeQuietly(
+                node,
+                "stores/" + name + (hold ? "/hold" : "/release"),
+                Output.object().put("work", HeldWork.words(work)),
+                HoldChanged.class);
     }
 
     /** Returns a sentence for each shard that has not confirmed the change. */

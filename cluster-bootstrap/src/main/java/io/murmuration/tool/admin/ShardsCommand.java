@@ -109,7 +109,7 @@ public final class ShardsCommand extends RemoteCommand {
             return Output.row(node.name(), node.zone(), state, node.replicas(), node.leaders());
         });
         for (ServicePlacement.Node node : placement.nodes()) {
-            if (Boolean.TRUE.equals(node.unfitToLead())) {
+            if (node.unfitToLead()) {
                 output.line("%s is unfit to lead. Run \"murmuration explain\" with its URL to see why.", node.name());
             }
         }

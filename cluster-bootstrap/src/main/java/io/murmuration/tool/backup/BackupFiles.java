@@ -71,8 +71,8 @@ public final class BackupFiles {
                         Output.object().put("taken", info.taken().toString()),
                         RemoteCommand.STATUS_TIMEOUT);
             } catch (CommandException failure) {
-                // An older release has no such metric, and neither has a replica that has moved away.
-                if (!List.of("unknown_route", "unknown_group").contains(failure.code())) {
+                // A replica that has moved away has no such metric.
+                if (!failure.code().equals("unknown_group")) {
                     output.progress("Warning: the backup is complete, but its age is missing from the metrics. "
                             + failure.getMessage());
                     return;

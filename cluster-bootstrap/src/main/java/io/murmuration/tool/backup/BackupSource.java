@@ -6,7 +6,6 @@ import io.murmuration.actor.StoredForms.SnapshotHead;
 import io.murmuration.actor.format.BackupFormat;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.storage.SuccessorRecords;
 import io.murmuration.core.model.table.TablePrefix;
@@ -105,8 +104,7 @@ public record BackupSource(
                 Long.toString(info.taken().toEpochMilli()),
                 String.join(",", members.stream().sorted().toList()));
         // Two backups of one time can have different outcomes of effects.
-        String content = head.members().featureLevel() < FeatureLevel.BOUNDED_REPLIES ? "" : " " + checksum;
-        long origin = UUID.nameUUIDFromBytes((facts + content + layout).getBytes(StandardCharsets.UTF_8))
+        long origin = UUID.nameUUIDFromBytes((facts + " " + checksum + layout).getBytes(StandardCharsets.UTF_8))
                 .getMostSignificantBits();
         return new RestorePoint(
                 origin,

@@ -41,7 +41,6 @@ final class HttpArchiveSource implements ArchiveSource {
     private static final Duration ENTRIES_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration LARGE_ENTRY_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration DISCOVERY_PERIOD = Duration.ofSeconds(10);
-    private static final Duration RECENT = Duration.ofMinutes(1);
     private static final int RESPONSE_BYTES_MAX = 128 << 20;
 
     /** Keeps a request below the limit of its body. */
@@ -237,28 +236,13 @@ final class HttpArchiveSource implements ArchiveSource {
             ObjectNode body = Output.object()
                     .put("timeline", pins.timeline())
                     .put("intervalMillis", pins.interval().toMillis())
-                    .put("restorableMillis", pins.restorableMillis());
+                    .put("restorableMillis", pins.restorableMillis())
+                    .put("archiver", pins.archiver())
+                    .put("ageMillis", pins.age().toMillis());
             ObjectNode indices = body.putObject("indices");
             all.subList(from, Math.min(all.size(), from + PINS_PER_REQUEST))
                     .forEach(pin -> indices.put(pin.getKey(), pin.getValue()));
-            var _ = ask(url, node -> pin(node, body, pins));
-        }
-    }
-
-    private static ObjectNode pin(NodeClient node, ObjectNode released, Pins pins) {
-        Duration age = Objects.requireNonNullElse(pins.age(), Duration.ZERO);
-        try {
-            ObjectNode body =
-                    released.deepCopy().put("archiver", pins.archiver()).put("ageMillis", age.toMillis());
-            return node.post("archive/pin", body, REQUEST_TIMEOUT);
-        } catch (CommandException failure) {
-            if (!failure.code().equals("bad_request")) {
-                throw failure;
-            }
-            // A node of 0.5.0 refuses these fields. It takes a time in its future for the present, so it gets no old
-            // one.
-            boolean recent = age.compareTo(pins.interval().plus(RECENT)) < 0;
-            return node.post("archive/pin", recent ? released : released.put("restorableMillis", 0), REQUEST_TIMEOUT);
+            var _ = ask(url, node -> node.post("archive/pin", body, REQUEST_TIMEOUT));
         }
     }
 
@@ -308,9 +292,6 @@ final class HttpArchiveSource implements ArchiveSource {
     private static Unavailable unavailable(CommandException failure) {
         if (RemoteCommand.isFinal(failure)) {
             throw failure;
-        } else if (failure.code().equals("unknown_route")) {
-            throw CommandException.unusable(
-                    failure.getMessage() + " --follow needs 0.5.0 or later on all nodes, so upgrade them first.");
         }
         return new Unavailable(String.valueOf(failure.getMessage()));
     }

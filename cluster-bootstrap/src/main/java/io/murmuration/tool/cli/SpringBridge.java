@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * properties and beans. The tool itself has no Spring.
  */
 public final class SpringBridge {
-    private static final String STARTER = "io.murmuration.spring.MurmurationAutoConfiguration";
     private static final String OFFLINE = "io.murmuration.spring.offline.OfflineApplication";
 
     private final ClassLoader loader;
@@ -39,12 +38,8 @@ public final class SpringBridge {
         }
         if (bean != null) {
             throw CommandException.unusable("The @Bean method " + bean.getName() + " can be called only with"
-                    + " murmuration-spring-boot-starter 0.5.0 or newer. Build the application with that, or name a"
+                    + " murmuration-spring-boot-starter. Build the application with that, or name a"
                     + " static method without parameters in --definition.");
-        }
-        if (has(STARTER)) {
-            System.err.println("The application's starter is older than 0.5.0, so its Spring properties are not read."
-                    + " If they have aliases or migrations, repeat those in an application.conf on --class-path.");
         }
         return new Loaded(ConfigFactory.empty(), null);
     }

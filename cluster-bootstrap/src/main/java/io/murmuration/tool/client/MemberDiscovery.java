@@ -101,8 +101,7 @@ public final class MemberDiscovery {
             if (!failure.code().equals("unreachable")) {
                 throw failure;
             }
-            throw failure.withMessage(
-                    failure.getMessage() + " Finding the members needs a running node of 0.3.0 or later in --url.");
+            throw failure.withMessage(failure.getMessage() + " Finding the members needs a running node in --url.");
         }
     }
 

@@ -171,12 +171,6 @@ final class Application implements AutoCloseable {
         return DeclaredSchema.of(machine, codec, version);
     }
 
-    /** Whether the application's configuration lets a group have a feature level. */
-    boolean allows(int featureLevel) {
-        String highest = settings().getString("murmuration.feature-level-max");
-        return !highest.matches("[0-9]{1,9}") || Integer.parseInt(highest) >= featureLevel;
-    }
-
     boolean hasEntities() {
         return machine.options().entities();
     }

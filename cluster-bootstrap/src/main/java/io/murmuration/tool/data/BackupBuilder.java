@@ -440,10 +440,10 @@ final class BackupBuilder implements Item.Sink, Closeable {
         Partitions rule = Partitions.of(application.machine);
         boolean refuses = application.machine.options().refusesKeys();
         // The first leader may lower the limit of keys before any command has told the replicas its rule.
-        shard.counters = rule.isDeclared() && shard.start.featureLevel() >= FeatureLevel.FLOOR
+        shard.counters = rule.isDeclared()
                 ? shard.managed.finish(new RowCounters.OfPartitions(true, rule.separator(), refuses, 0, 0))
                 : shard.managed.finish();
-        if (shard.cells != null && source != null && shard.start.featureLevel() >= Item.Shard.LEVEL_DESCRIBED) {
+        if (shard.cells != null && source != null) {
             StoredSchema schema =
                     source.with(application.schema(shard.start.version()).relations(), dropped);
             shard.cells.finish(schema);
@@ -483,7 +483,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
         UUID id = idOf(group);
         PlacementMap map = PlacementMap.ofExisting(
                 ServiceIdentity.of(layout.shards(), layout.replicationFactor(), layout.partitions()), id);
-        Item.Shard start = Item.Shard.empty(0, Item.Shard.LEVEL_MIN);
+        Item.Shard start = Item.Shard.empty(0);
         Blocks head = NewShard.head(
                 id,
                 start,

@@ -15,6 +15,7 @@ import io.murmuration.core.apply.rows.RowFormat;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Fork;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Snapshot;
@@ -119,7 +120,7 @@ final class BackupReader {
     }
 
     private Item.Shard note(BackupSource shard) throws IOException {
-        if (schema != null && shard.head().members().featureLevel() >= Item.Shard.LEVEL_DESCRIBED) {
+        if (schema != null && shard.head().members().featureLevel() >= FeatureLevel.LOGGED_RESULTS) {
             Cells outline = BackupOutline.read(shard.file(), codec).cells();
             requireUpgraded(shard, outline);
             StoredSchema stored = StoredSchema.read(outline);
@@ -145,7 +146,7 @@ final class BackupReader {
                     head.elapsedMillis(),
                     head.managed().version(),
                     head.managed().retention(),
-                    Math.max(Item.Shard.LEVEL_MIN, head.members().featureLevel()),
+                    head.members().featureLevel(),
                     HeldWork.ofBits(head.managed().held()));
         }
     }

@@ -110,10 +110,7 @@ final class CommandRoute {
             } catch (CommandException failure) {
                 boolean lasts = failure.exitCode() != ExitCodes.UNREACHABLE && attempts >= nodes.size();
                 if (lasts || !awaitRetry(String.valueOf(failure.getMessage()))) {
-                    throw failure.code().equals("unknown_route")
-                            ? failure.withMessage(
-                                    "The node cannot take commands from operators, which needs 0.6.0 or later.")
-                            : failure;
+                    throw failure;
                 }
             }
         }

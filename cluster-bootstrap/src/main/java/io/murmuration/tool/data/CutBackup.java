@@ -2,8 +2,6 @@ package io.murmuration.tool.data;
 
 import io.murmuration.BackupInfo;
 import io.murmuration.actor.format.BackupFormat;
-import io.murmuration.core.apply.AppliedState;
-import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
@@ -39,13 +37,11 @@ final class CutBackup {
      */
     record Stop(String group, long index, long timeMillis, long applied) {}
 
-    private static final long LARGE_FEED_BYTES = 2 << 20;
-
     final List<Stop> stops = new ArrayList<>();
     final Set<String> warnings = new LinkedHashSet<>();
 
-    /** Whether every log has a feature level that can store a hold, and outcomes. */
-    boolean storesHold = true;
+    /** False if a log is cut below the floor, where it does not tell a delivered effect from one that was given up. */
+    boolean knowsOutcomes = true;
 
     /** Whether every log starts with all work held. */
     boolean held = true;
@@ -162,16 +158,13 @@ final class CutBackup {
             });
             EntryId applied = replay.state().applied();
             stops.add(new Stop(group.group(), applied.index(), stamp[0], applied.index() - first));
-            noteLargeFeed(replay.state());
             noteUnbuiltIndices(Objects.requireNonNull(replay.state().schema()));
             // The restore advances from here, so no index of the discarded log is used again.
             EntryId last = new EntryId(Math.max(index, reader.archive.highestIndex(timeline, log)), applied.term());
-            boolean stores = replay.state().rules().storesHold();
-            Set<HeldWork> hold = holds && stores ? HeldWork.ALL : Set.of();
-            storesHold &= stores;
-            held &= !hold.isEmpty() || replay.state().managed().hold.kinds().containsAll(HeldWork.ALL);
-            holdsAny |=
-                    !hold.isEmpty() || !replay.state().managed().hold.kinds().isEmpty();
+            Set<HeldWork> hold = holds ? HeldWork.ALL : Set.of();
+            knowsOutcomes &= replay.state().members().featureLevel() >= FeatureLevel.FLOOR;
+            held &= holds || replay.state().managed().hold.kinds().containsAll(HeldWork.ALL);
+            holdsAny |= holds || !replay.state().managed().hold.kinds().isEmpty();
             BackupInfo info = NewBackupFile.write(
                     Staging.newFile(file),
                     group.group(),
@@ -182,18 +175,6 @@ final class CutBackup {
             files.add(file);
             written.add(info);
             listEffects(replay, log);
-        }
-    }
-
-    /** From level 8, no node can be of a release that loads all events. */
-    private void noteLargeFeed(AppliedState<?> state) {
-        FeedRows feed = state.storedFeed();
-        if (feed != null
-                && state.members().featureLevel() < FeatureLevel.BOUNDED_REPLIES
-                && feed.view("", true, state.time().elapsedMillis()).bytes() > LARGE_FEED_BYTES) {
-            warnings.add("The backup has all events that the feed declares, which can be far more than a heap has kept."
-                    + " A node of 0.5.0 may fail to load them, unless it has murmuration.entities.storage = disk."
-                    + " Later releases load only what they would keep.");
         }
     }
 

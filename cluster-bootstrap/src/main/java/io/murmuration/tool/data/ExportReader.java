@@ -3,7 +3,6 @@ package io.murmuration.tool.data;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.codec.ValueJson;
-import io.murmuration.core.apply.ReplayRules;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -125,8 +124,8 @@ final class ExportReader {
             ExportLine shard = next("shard");
             shard.number("shard", shards.size(), shards.size());
             int level = shard.has("meta.featureLevel")
-                    ? (int) shard.number("meta.featureLevel", Item.Shard.LEVEL_MIN, FeatureLevel.LATEST)
-                    : Item.Shard.LEVEL_MIN;
+                    ? (int) shard.number("meta.featureLevel", 0, FeatureLevel.LATEST)
+                    : FeatureLevel.FLOOR;
             shards.add(new Item.Shard(
                     new EntryId(Math.max(1, shard.count("meta.index")), Math.max(1, shard.count("meta.term"))),
                     shard.time("meta.time"),
@@ -136,20 +135,9 @@ final class ExportReader {
                             shard.number("meta.keyMillis", 0, Long.MAX_VALUE),
                             shard.number("meta.keyBytes", 0, Long.MAX_VALUE)),
                     level,
-                    holdOf(shard, level)));
+                    shard.has("meta.hold") ? shard.parsed("meta.hold", HeldWork::parse) : Set.of()));
         }
         return new Item.Cut(layout, taken, shards, schema == null ? null : schema.carried());
-    }
-
-    private static Set<HeldWork> holdOf(ExportLine shard, int level) {
-        Set<HeldWork> held = shard.has("meta.hold") ? shard.parsed("meta.hold", HeldWork::parse) : Set.of();
-        if (!held.isEmpty() && !new ReplayRules(level).storesHold()) {
-            throw new BadField(
-                    "meta.hold",
-                    "Feature level " + level + " cannot store a hold. Remove it, and start the nodes with "
-                            + HeldWork.KEY + ".");
-        }
-        return held;
     }
 
     private ExportLine next(String record) throws IOException {
@@ -326,10 +314,6 @@ final class ExportReader {
             key = TimerKey.prefix(owner.kind(), owner.key()) + key;
         }
         Instant dueAt = line.has("meta.dueAt") ? Instant.ofEpochMilli(Math.max(0, line.time("meta.dueAt"))) : null;
-        if (dueAt != null
-                && !cut.shards().stream().anyMatch(shard -> new ReplayRules(shard.featureLevel()).timesByClock())) {
-            throw new BadField("meta.dueAt", "It needs feature level 8. Use meta.dueInMillis instead.");
-        }
         return new Item.Timer(
                 key,
                 dueAt != null && !line.has("meta.dueInMillis")

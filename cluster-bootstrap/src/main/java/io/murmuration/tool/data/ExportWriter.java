@@ -31,9 +31,6 @@ final class ExportWriter implements Item.Sink {
     private final ObjectNode feedEnds = Output.object();
     private @Nullable ExportedShards shards;
 
-    /** Below feature level 7, an export has the fields of 0.4.0, except for own routing. */
-    private boolean extended;
-
     ExportWriter(Application application, OutputStream out) {
         this(application, out, null);
     }
@@ -72,8 +69,7 @@ final class ExportWriter implements Item.Sink {
             source.put("schema", cut.schema().text());
         }
         shards = new ExportedShards(application, layout);
-        extended = cut.shards().stream().anyMatch(shard -> shard.featureLevel() > Item.Shard.LEVEL_MIN);
-        shards.markSource(source, extended);
+        shards.markSource(source);
         write(line("source")
                 .put("name", layout.name())
                 .put("value", layout.describe())
@@ -87,10 +83,8 @@ final class ExportWriter implements Item.Sink {
                     .put("elapsedMillis", shard.elapsedMillis())
                     .put("version", shard.version())
                     .put("keyMillis", Long.toString(shard.retention().millis()))
-                    .put("keyBytes", Long.toString(shard.retention().bytes()));
-            if (shard.featureLevel() > Item.Shard.LEVEL_MIN) {
-                meta.put("featureLevel", shard.featureLevel());
-            }
+                    .put("keyBytes", Long.toString(shard.retention().bytes()))
+                    .put("featureLevel", shard.featureLevel());
             if (!shard.held().isEmpty()) {
                 meta.put("hold", HeldWork.words(shard.held()));
             }
@@ -250,9 +244,7 @@ final class ExportWriter implements Item.Sink {
     /** Marks the file as complete. */
     void end() throws IOException {
         ObjectNode line = line("end");
-        if (extended) {
-            line.putObject("meta").put("checksum", checksum.text()).set("feedEnds", feedEnds);
-        }
+        line.putObject("meta").put("checksum", checksum.text()).set("feedEnds", feedEnds);
         write(line);
     }
 

@@ -35,9 +35,8 @@ final class ExportedShards {
         declared = own != null && own.isSharded();
     }
 
-    /** Without {@code extended}, only own routing is marked. */
-    void markSource(ObjectNode meta, boolean extended) {
-        if (service != null && (extended || !service.routesByEntityKey())) {
+    void markSource(ObjectNode meta) {
+        if (service != null) {
             meta.put("ownRouting", !service.routesByEntityKey());
         }
     }

@@ -2,7 +2,6 @@ package io.murmuration.tool.data;
 
 import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.feed.FeedOffset;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.tool.cli.CommandException;
 import java.util.ArrayList;
@@ -100,8 +99,7 @@ final class FeedEnd {
             shard.feed = new FeedLoader(new FeedOffset(1, shard.id.getLeastSignificantBits()), shard::add);
             warnings.accept("Entities move to other shards, so all events are dropped, and the feed restarts empty."
                     + " Consumers must start from the state, or from the oldest event.");
-        } else if (beginsHistory && shard.start.featureLevel() >= FeatureLevel.LOGGED_RESULTS) {
-            // A member with 0.4.0 would not take this for the start.
+        } else if (beginsHistory) {
             shard.feed = new FeedLoader(new FeedOffset(0, shard.id.getLeastSignificantBits()), shard::add);
         } else {
             keepRecords(shard);

@@ -148,8 +148,7 @@ public final class ImportCommand implements Callable<Integer> {
 
     private void readPlain(Application application, Layout layout, InputText first, Item.Sink sink) throws IOException {
         MachineOptions options = application.machine.options();
-        int level = application.allows(Item.Shard.LEVEL_DESCRIBED) ? Item.Shard.LEVEL_DESCRIBED : Item.Shard.LEVEL_MIN;
-        Item.Shard start = Item.Shard.empty(options.version(), level);
+        Item.Shard start = Item.Shard.empty(options.version());
         // Unlike an export's values, these have no version, so a node must have the same migrations as this tool.
         StoredSchema schema = application.schema(options.version()).asImported();
         sink.begin(new Item.Cut(layout, Instant.now(), Collections.nCopies(layout.groups(), start), schema));

@@ -53,7 +53,7 @@ sealed interface Item {
 
     /**
      * What a shard's log continues from. It keeps its feature level, or older rules would apply until the next
-     * activation.
+     * activation. Data from below the floor is raised to it, which is safe because every row is built anew.
      */
     record Shard(
             EntryId last,
@@ -63,11 +63,9 @@ sealed interface Item {
             ManagedState.Retention retention,
             int featureLevel,
             Set<HeldWork> held) {
-        /** The lowest level that has rows. */
-        static final int LEVEL_MIN = FeatureLevel.CHECKED_REPLAY;
-
-        /** The lowest level that has a description. */
-        static final int LEVEL_DESCRIBED = FeatureLevel.LOGGED_RESULTS;
+        public Shard {
+            featureLevel = Math.max(featureLevel, FeatureLevel.FLOOR);
+        }
 
         /** The same with a time that is not after the given one. */
         Shard notAfter(Instant time) {
@@ -81,8 +79,9 @@ sealed interface Item {
                     held);
         }
 
-        static Shard empty(int version, int featureLevel) {
-            return new Shard(new EntryId(1, 1), 0, 0, version, ManagedState.Retention.INITIAL, featureLevel, Set.of());
+        static Shard empty(int version) {
+            return new Shard(
+                    new EntryId(1, 1), 0, 0, version, ManagedState.Retention.INITIAL, FeatureLevel.FLOOR, Set.of());
         }
     }
 

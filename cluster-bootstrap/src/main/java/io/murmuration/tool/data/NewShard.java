@@ -2,7 +2,6 @@ package io.murmuration.tool.data;
 
 import io.murmuration.BackupInfo;
 import io.murmuration.actor.format.SnapshotFormat;
-import io.murmuration.core.apply.ReplayRules;
 import io.murmuration.core.apply.entities.LengthDigest;
 import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.feed.FeedTable;
@@ -107,7 +106,7 @@ final class NewShard {
         ManagedState.Hold hold = null;
         if (timer.setAside() != null) {
             hold = new ManagedState.SetAside(timer.setAside());
-        } else if (timer.dueAt() != null && new ReplayRules(start.featureLevel()).timesByClock()) {
+        } else if (timer.dueAt() != null) {
             due = timer.dueAt().toEpochMilli();
             hold = new ManagedState.OnClock();
         }

@@ -1,8 +1,6 @@
 package io.murmuration.tool.data;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupStatus;
-import io.murmuration.bootstrap.admin.json.GroupDocuments.LogPosition;
 import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeHealth;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.HoldChanged;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServicePlacement;
@@ -11,7 +9,6 @@ import io.murmuration.machine.internal.HeldWork;
 import io.murmuration.tool.admin.HoldRequest;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
-import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient;
 import io.murmuration.tool.client.RemoteCommand;
 import io.murmuration.tool.client.RemoteCommand.Target;
@@ -99,52 +96,14 @@ final class OldService {
                         && log.groupId().toString().equals(status.groupId()));
     }
 
-    /**
-     * Holds all work.
-     *
-     * @return the index of each log by which the outcomes of all attempts are logged, or null if the service is below
-     *     feature level 8
-     */
-    @Nullable
+    /** Holds all work, and returns the index of each log by which the outcomes of all attempts are logged. */
     List<Long> hold() {
-        HoldChanged changed;
-        try {
-            changed = HoldRequest.send(command, replicas.get(0).node(), timeline.name(), true, HeldWork.ALL)
-                    .value();
-        } catch (CommandException failure) {
-            if (failure.code().equals("hold_unsupported")) {
-                return null;
-            }
-            throw failure;
-        }
+        HoldChanged changed = HoldRequest.send(command, replicas.get(0).node(), timeline.name(), true, HeldWork.ALL)
+                .value();
         if (!changed.complete()) {
             throw CommandException.problem("hold_incomplete", String.join(" ", HoldRequest.problems(changed)));
         }
         return changed.shards().stream().map(shard -> shard.index()).toList();
-    }
-
-    /** The index of each log that is committed now. */
-    List<Long> positions() {
-        return timeline.logs().stream().map(log -> position(log.group())).toList();
-    }
-
-    private long position(String group) {
-        List<NodeClient> nodes = replicas.stream()
-                .filter(replica -> replica.group().equals(group))
-                .map(Target::node)
-                .toList();
-        if (nodes.isEmpty()) {
-            throw CommandException.problem(
-                    "unknown_group",
-                    "No listed node has a replica of " + group + " with a leader. List all nodes in --url, or add"
-                            + " --discover.");
-        }
-        ObjectNode body = Output.object().put("timeoutMillis", RemoteCommand.STATUS_TIMEOUT.toMillis());
-        return RemoteCommand.firstAnswer(nodes, node -> {
-            ObjectNode found =
-                    node.post("groups/" + group + "/log/position", body, RemoteCommand.STATUS_TIMEOUT.multipliedBy(2));
-            return node.read(found, LogPosition.class).value().index();
-        });
     }
 
     /** Null if the placement group does not answer, or names no node. */

@@ -66,7 +66,7 @@ final class SourceSchema {
     /** Describes the items, whose values this release has decoded; null if the source has no description. */
     @Nullable
     StoredSchema carried() {
-        // The facts need feature level 8, which the data of an earlier release must not gain on its way.
+        // Data without facts gains none on its way, because only the nodes know which release has written it.
         StoredSchema own = DeclaredSchema.of(
                 application.machine,
                 application.codec,

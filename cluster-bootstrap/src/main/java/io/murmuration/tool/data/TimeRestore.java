@@ -123,7 +123,7 @@ public final class TimeRestore {
      * Writes the backup and its list, and prints what they hold. Without hosts, it finds those in the archive.
      *
      * @param holdLasts whether a hold with which the archive ends is taken to be still in force
-     * @param withOutcomes whether the backup gets the outcomes of the listed effects, if its feature level allows that
+     * @param withOutcomes whether the backup gets the outcomes of the listed effects, if the archive has them
      */
     Written writeBackup(Path archive, @Nullable Hosts known, boolean holdLasts, boolean withOutcomes, Output output) {
         Path target = target();
@@ -228,7 +228,7 @@ public final class TimeRestore {
             // Only an undo has seen that the archive reaches the present. Damage may hide what followed a hold.
             boolean endsWithLog = isUndo || reader.archive.problems().isEmpty();
             Interval listed = effects.addLaterIntervals(reader, cut, holdLasts && endsWithLog, warnings);
-            boolean hasOutcomes = backup.storesHold && withOutcomes;
+            boolean hasOutcomes = backup.knowsOutcomes && withOutcomes;
             if (hasOutcomes && effects.mayRepeat()) {
                 backup.addOutcomes(file, effects);
             }
@@ -273,7 +273,7 @@ public final class TimeRestore {
         if (result.effects().endsHeld()) {
             output.line("The archive ends during a hold. If that was released later, the list lacks effects.");
         }
-        if (result.backup().storesHold && result.effects().mayRepeat()) {
+        if (result.backup().knowsOutcomes && result.effects().mayRepeat()) {
             output.line("A service that starts from this backup can deliver effects a second time. To replace the old"
                     + " service, use \"murmuration undo\" with another --out instead, whose backup prevents that.");
         }

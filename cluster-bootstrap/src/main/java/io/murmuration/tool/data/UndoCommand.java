@@ -136,14 +136,6 @@ public final class UndoCommand extends RemoteCommand {
         try {
             continueWith(name);
             List<Long> indices = old.hold();
-            if (indices == null) {
-                release = null;
-                warnings.add("The old service is below feature level 8, so only the option "
-                        + ShellWords.join(RestoreSteps.HOLD_OPTION) + " (the setting murmuration.hold) holds it."
-                        + " Unless all its nodes have that, it still delivers effects, which the list lacks. In that"
-                        + " case, restart them with the option, and repeat this command.");
-                indices = old.positions();
-            }
             continueWith(name);
             awaitArchived(old.timeline, indices);
         } catch (CommandException failure) {

@@ -155,12 +155,19 @@ final class DataMoveTest extends DataFiles {
 
     @ParameterizedTest
     @ValueSource(ints = {FeatureLevel.CHECKED_REPLAY, FeatureLevel.LOGGED_RESULTS})
-    void anImportKeepsTheFeatureLevel(int level) throws IOException {
-        FoldedService service = new FoldedService(APPLICATION, layout(0), new Random(1), level);
-        service.ask(0, null, new Purses.Later("ann", "due", 0));
-        service.restore(move(APPLICATION, service.backUp(next()), layout(0), true));
+    void olderDataIsImportedAndReshardedAtTheFloor(int level) throws IOException {
+        FoldedService old = new FoldedService(APPLICATION, layout(2), new Random(1), level);
+        old.ask(old.shardOf("ann"), "key", new Purses.Later("ann", "due", 0));
 
-        assertThat(service.shards.get(0).members().featureLevel()).isEqualTo(level);
+        for (boolean asJson : List.of(false, true)) {
+            FoldedService moved = new FoldedService(APPLICATION, layout(3), new Random(1), level)
+                    .restore(move(APPLICATION, old.backUp(next()), layout(3), asJson));
+
+            assertThat(moved.shards).allMatch(shard -> shard.members().featureLevel() == FeatureLevel.FLOOR);
+            assertThat(moved.cells()).isEqualTo(old.cells());
+            assertThat(moved.shards.get(moved.shardOf("ann")).managed().timers.copy())
+                    .hasSize(1);
+        }
     }
 
     @ParameterizedTest

@@ -18,10 +18,10 @@ import picocli.CommandLine.Mixin;
 
 final class RestoreStepsTest {
     private static final List<Node> NODES = List.of(
-            new Node("a", "east 1", "UP", 2, 1, null),
-            new Node("b", "", "UNREACHABLE", 2, 0, null),
-            new Node("c", "west", "DRAINED", 0, 0, null),
-            new Node("d", "west", "DEAD", 1, 0, null));
+            new Node("a", "east 1", "UP", 2, 1, false),
+            new Node("b", "", "UNREACHABLE", 2, 0, false),
+            new Node("c", "west", "DRAINED", 0, 0, false),
+            new Node("d", "west", "DEAD", 1, 0, false));
 
     private final ObjectNode json = Output.object();
 
@@ -65,7 +65,7 @@ final class RestoreStepsTest {
     }
 
     @Test
-    void nodesBelowLevel8AreGivenNoCommandThatNeedsIt() {
+    void aBackupWithoutAHoldOrOutcomesNeedsAComparisonAndNoRelease() {
         assertThat(print(false, false, false)).contains("--hold timers").doesNotContain("murmuration release");
         assertThat(json.findValuesAsText("step")).endsWith("compare", "restart");
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.murmuration.actor.cbor.Aliases;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.data.BackupOutline;
 import io.murmuration.data.EntityDocuments;
@@ -207,11 +208,11 @@ final class SchemaMoveTest extends DataFiles {
     }
 
     @Test
-    void aPlainImportStaysAtTheConfiguredFeatureLevel() throws IOException {
-        Path backup = importCsv("murmuration.feature-level-max = 6");
+    void aPlainImportIsDescribedAndAtTheFloor() throws IOException {
+        Path backup = importCsv("");
         assertThat(restored(FIRST, backup, 0).shards.get(0).members().featureLevel())
-                .isEqualTo(6);
-        assertThat(schemaOf(backup)).isNull();
+                .isEqualTo(FeatureLevel.FLOOR);
+        assertThat(schemaOf(backup)).isNotNull();
     }
 
     private Path importCsv(String config) throws IOException {

@@ -208,7 +208,7 @@ final class SeveralFilesTest extends DataFiles {
             builder.begin(new Item.Cut(
                     layout(3),
                     Instant.EPOCH,
-                    Collections.nCopies(3, Item.Shard.empty(0, Item.Shard.LEVEL_DESCRIBED)),
+                    Collections.nCopies(3, Item.Shard.empty(0)),
                     SHOP.schema(0).asImported()));
             files.readInto(SHOP, files.open(0), builder);
             builder.writeTo(out);

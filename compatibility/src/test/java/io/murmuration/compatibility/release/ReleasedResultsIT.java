@@ -131,6 +131,7 @@ final class ReleasedResultsIT {
         for (String round : ROUNDS) {
             assertThat(TablesWriter.comparable(ResultsWriter.exportAt(data, round, directory)))
                     .isEqualTo(TablesWriter.comparable(data.resolve(round + TablesWriter.EXPORT)));
+            ReleasedTablesIT.requireFloor(directory.resolve(round));
         }
     }
 

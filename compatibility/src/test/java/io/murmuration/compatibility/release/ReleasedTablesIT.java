@@ -18,7 +18,11 @@ import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.RowPage;
 import io.murmuration.projection.Projection;
+import io.murmuration.sharding.backup.BackupManifest;
+import io.murmuration.tool.backup.BackupSource;
+import io.murmuration.tool.cli.ByteProgress;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -105,16 +109,46 @@ final class ReleasedTablesIT {
             murmuration("check-release", backups.resolve(name), definition);
             murmuration("export", backups.resolve(name), "--out=" + export, definition);
 
-            assertThat(TablesWriter.comparable(export)).isEqualTo(TablesWriter.comparable(released));
+            assertThat(comparable(release, export)).isEqualTo(comparable(release, released));
             Path again = TablesWriter.importAndExport(name, released, directory);
-            assertThat(lines(again, false)).isEqualTo(lines(backups.resolve(name + TablesWriter.SECOND_EXPORT), false));
+            requireFloor(directory.resolve(name));
+            assertThat(lines(release, again, false))
+                    .isEqualTo(lines(release, backups.resolve(name + TablesWriter.SECOND_EXPORT), false));
             // The import of 0.4.0 lost the records of projections.
-            assertThat(lines(again, true)).isEqualTo(lines(released, true));
+            assertThat(lines(release, again, true)).isEqualTo(lines(release, released, true));
         });
     }
 
-    private static List<String> lines(Path export, boolean ofProjections) {
-        return TablesWriter.comparable(export).stream()
+    /** Checks a backup that a tool has built from older data. A placement group's may be a plain copy. */
+    static void requireFloor(Path backup) {
+        try (Stream<Path> files = Files.walk(backup)) {
+            assertThat(files.filter(Files::isRegularFile)
+                            .filter(file -> !file.endsWith(BackupManifest.FILE))
+                            .filter(file -> !file.getFileName().toString().contains("-placement")))
+                    .isNotEmpty()
+                    .allSatisfy(file -> assertThat(BackupSource.check(file, new ByteProgress(line -> {}))
+                                    .head()
+                                    .members()
+                                    .featureLevel())
+                            .isGreaterThanOrEqualTo(FeatureLevel.FLOOR));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** An export of 0.4.0 does not state the routing, and has no checksum. */
+    private static List<String> comparable(Release release, Path export) {
+        List<String> lines = TablesWriter.comparable(export);
+        return release != Release.V0_4_0
+                ? lines
+                : lines.stream()
+                        .map(line -> line.startsWith("{\"record\":\"end\"") ? "end" : line)
+                        .map(line -> line.replace(",\"ownRouting\":false", ""))
+                        .toList();
+    }
+
+    private static List<String> lines(Release release, Path export, boolean ofProjections) {
+        return comparable(release, export).stream()
                 .filter(line -> line.startsWith("{\"record\":\"projection\"") == ofProjections)
                 .toList();
     }

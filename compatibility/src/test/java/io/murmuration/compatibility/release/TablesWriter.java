@@ -211,10 +211,14 @@ final class TablesWriter {
         murmuration("export", backup, "--out=" + directory.resolve(name + EXPORT), EXPORTED.get(name));
     }
 
-    /** The lines of an export, without the value of the one hash that covers more types than it does in 0.5.0. */
+    /**
+     * The lines of an export, without the value of the one hash that covers more types than it does in 0.5.0, and
+     * without the feature level, which the tools raise to the floor.
+     */
     static List<String> comparable(Path export) {
         return Assertions.linesOf(export, StandardCharsets.UTF_8).stream()
                 .map(line -> line.replaceFirst("(fingerprint\\\\t\\*~)\\p{XDigit}{8}", "$1"))
+                .map(line -> line.replaceFirst(",\"featureLevel\":[0-9]+", ""))
                 .toList();
     }
 }

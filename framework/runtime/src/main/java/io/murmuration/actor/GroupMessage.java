@@ -28,12 +28,8 @@ public interface GroupMessage {
     /** Log's configuration has changed. */
     record MembersAre(Members members) implements GroupMessage {}
 
-    /**
-     * The feature level in the Log has changed.
-     *
-     * @param predecessors the groups that this one continues
-     */
-    record LevelIs(int level, Predecessors predecessors) implements GroupMessage {}
+    /** Log has learned which groups this one continues. */
+    record Continues(Predecessors predecessors) implements GroupMessage {}
 
     /**
      * The application that places the group knows that another one has replaced it.

@@ -44,7 +44,7 @@ record BoundEncoder(Serialization serialization, Serializer serializer, RoundTri
     }
 
     @Override
-    public CheckedState encodeState(Object state, long bytesMax, int featureLevel) {
+    public CheckedState encodeState(Object state, long bytesMax) {
         Encoded whole = write(state, bytesMax);
         EncodedState encoded = new EncodedState(whole.serializer(), whole.manifest(), Blocks.of(whole.bytes()));
         try {

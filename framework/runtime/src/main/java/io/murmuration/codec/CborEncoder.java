@@ -14,7 +14,6 @@ import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
-import io.murmuration.core.model.FeatureLevel;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
@@ -34,10 +33,10 @@ record CborEncoder(CborMapping form, RoundTrip roundTrip) implements ValueEncode
     }
 
     @Override
-    public CheckedState encodeState(Object state, long bytesMax, int featureLevel) {
+    public CheckedState encodeState(Object state, long bytesMax) {
         return orBase(
-                featureLevel >= FeatureLevel.TAGGED_ENCODING,
-                mode -> encodeStateOnce(state, bytesMax, mode, featureLevel >= FeatureLevel.BOUNDED_REPLIES),
+                true,
+                mode -> encodeStateOnce(state, bytesMax, mode),
                 result -> result.difference() == null
                         || result.difference().severity() == Difference.Severity.CLASS_ONLY);
     }
@@ -82,15 +81,15 @@ record CborEncoder(CborMapping form, RoundTrip roundTrip) implements ValueEncode
         });
     }
 
-    private CheckedState encodeStateOnce(Object state, long bytesMax, boolean tagged, boolean keepsViews) {
+    private CheckedState encodeStateOnce(Object state, long bytesMax, boolean tagged) {
         Written written = ValueEncoder.attempt(state, UNENCODABLE, () -> {
             try {
-                return write(state, bytesMax, tagged ? WriteMode.TAGGED : WriteMode.BASE, keepsViews);
+                return write(state, bytesMax, tagged ? WriteMode.TAGGED : WriteMode.BASE);
             } catch (JacksonException e) {
                 if (!tagged || ClassUtil.getRootCause(e) instanceof Blocks.TooLargeException) {
                     throw e;
                 }
-                return write(state, bytesMax, WriteMode.ESCAPED, keepsViews);
+                return write(state, bytesMax, WriteMode.ESCAPED);
             }
         });
         EncodedState encoded = new EncodedState(CborSerializer.IDENTIFIER, form.manifest(), written.bytes());
@@ -114,10 +113,10 @@ record CborEncoder(CborMapping form, RoundTrip roundTrip) implements ValueEncode
 
     private record Written(Blocks bytes, LargeContainers large) {}
 
-    private Written write(Object state, long bytesMax, WriteMode mode, boolean keepsViews) throws IOException {
+    private Written write(Object state, long bytesMax, WriteMode mode) throws IOException {
         BlocksOutput blocks = new BlocksOutput(bytesMax);
         LargeContainers large = new LargeContainers(blocks::size, roundTrip);
-        form.write(state, mode, blocks, large, keepsViews);
+        form.writeState(state, mode, blocks, large);
         return new Written(blocks.written(), large);
     }
 }

@@ -3,7 +3,6 @@ package io.murmuration.codec;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.type.TypeFactory;
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import com.typesafe.config.Config;
 import io.murmuration.Group;
 import io.murmuration.actor.cbor.Aliases;
@@ -11,7 +10,6 @@ import io.murmuration.actor.cbor.CborMapping;
 import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.actor.cbor.Migrations;
 import io.murmuration.codec.cbor.BlocksInput;
-import io.murmuration.codec.cbor.CborTags;
 import io.murmuration.codec.cbor.Difference;
 import io.murmuration.codec.cbor.EscapingGenerator;
 import io.murmuration.codec.cbor.HashedParts;
@@ -20,12 +18,9 @@ import io.murmuration.codec.cbor.Mutability;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.cbor.ValueHasher;
 import io.murmuration.core.apply.schema.DeclaredSchema;
-import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
-import io.murmuration.core.model.Encodings;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Verification;
 import io.murmuration.core.model.hash.Digest;
 import io.murmuration.machine.Command;
@@ -70,14 +65,8 @@ import org.slf4j.LoggerFactory;
  * decoded and compared, and rejected if it would change. Thread-safe.
  */
 public final class GroupCodec implements Codec {
-    /**
-     * The manifest suffix of a command in the tagged encoding. A leader on an older build rejects it as an unknown
-     * type.
-     */
+    /** The manifest suffix of a command in the tagged encoding. */
     private static final String TAGGED = ";tagged";
-
-    private static final String ACTIVATE =
-            "upgrade all members and let them activate feature level 1, which preserves more values";
 
     /** The identifier of Pekko's serializer for {@code Integer}. */
     private static final int INT_SERIALIZER = 19;
@@ -109,7 +98,6 @@ public final class GroupCodec implements Codec {
     private final ValueForms valueForms;
     private final StoredNumbers numbers;
     private final @Nullable FormerInitial formerInitial;
-    private final boolean entities;
     private final boolean ofDefinition;
     private final ReplyTypes replyTypes;
     private final MigrationSamples migrationSamples;
@@ -148,7 +136,6 @@ public final class GroupCodec implements Codec {
         droppable = serialization.system().settings().config().getStringList(TypeHistory.OVERRIDE);
         parts = new HashedParts(cbor.mapper(), cbor.aliases());
         valueForms = new ValueForms(cbor, types, parts);
-        entities = types.hasEntities();
         numbers = new StoredNumbers(cbor, bindings, types);
         Object head = types.head();
         formerInitial = head == null ? null : new FormerInitial(head, cbor);
@@ -374,48 +361,27 @@ public final class GroupCodec implements Codec {
         return found.length == 0 ? TypeFactory.unknownType() : found[0];
     }
 
+    /** Prefers the untagged encoding, if it preserves the value exactly. */
     @Override
-    public Encodings encodeForLog(Object value) {
-        Encoded base = null;
-        String whyNoBase = "";
-        try {
-            ValueEncoder.Checked checked = checked(value, false);
-            if (checked.difference() == null || checked.encoded().serializer() != CborSerializer.IDENTIFIER) {
-                return Encodings.of(checked.encoded());
-            }
-            base = checked.encoded();
-        } catch (CodecException e) {
-            whyNoBase = String.valueOf(e.getMessage());
+    public Encoded encodeForLog(Object value) {
+        ValueEncoder.Checked untagged = untagged(value);
+        if (untagged != null
+                && (untagged.difference() == null || untagged.encoded().serializer() != CborSerializer.IDENTIFIER)) {
+            return untagged.encoded();
         }
         Encoded tagged = encode(value);
-        if (tagged.equals(base)) {
-            return Encodings.of(tagged);
-        }
-        return new Encodings(
-                new Encoded(tagged.serializer(), tagged.manifest() + TAGGED, tagged.bytes()), base, whyNoBase);
+        return untagged != null && tagged.equals(untagged.encoded())
+                ? tagged
+                : new Encoded(tagged.serializer(), tagged.manifest() + TAGGED, tagged.bytes());
     }
 
-    @Override
-    public @Nullable Encoded atBaseLevel(Encoded reply) {
-        if (reply.serializer() != CborSerializer.IDENTIFIER || !CborTags.mayOccurIn(reply.bytes())) {
-            return reply;
-        }
+    /** Null if the contents or their order need tags. */
+    private ValueEncoder.@Nullable Checked untagged(Object value) {
         try {
-            return checked(decode(reply), false, () -> formOf(reply.manifest()).type())
-                    .encoded();
-        } catch (CodecException e) {
+            return checked(value, false);
+        } catch (CodecException needsTags) {
             return null;
         }
-    }
-
-    @Override
-    public int featureLevel(Encoded command) {
-        if (entities) {
-            return FeatureLevel.PENDING_WORK;
-        }
-        boolean tagged = command.serializer() == CborSerializer.IDENTIFIER
-                && command.manifest().endsWith(TAGGED);
-        return tagged ? FeatureLevel.TAGGED_ENCODING : FeatureLevel.BASE;
     }
 
     private ValueEncoder.Checked checked(Object value, boolean tagged) {
@@ -613,7 +579,7 @@ public final class GroupCodec implements Codec {
 
     @Override
     public EncodedState encodeState(Object state, long bytesMax) {
-        Verification<EncodedState> result = encodeAndVerifyState(state, bytesMax, FeatureLevel.LATEST);
+        Verification<EncodedState> result = encodeAndVerifyState(state, bytesMax);
         if (result.failure() != null) {
             throw new CodecException("The state cannot be stored: " + result.failure() + ".", null);
         }
@@ -621,36 +587,30 @@ public final class GroupCodec implements Codec {
     }
 
     @Override
-    public Verification<EncodedState> encodeAndVerifyState(Object state, long bytesMax, int featureLevel) {
-        boolean tagged = featureLevel >= FeatureLevel.TAGGED_ENCODING;
-        ValueEncoder declared = encoder(state, tagged);
+    public Verification<EncodedState> encodeAndVerifyState(Object state, long bytesMax) {
+        ValueEncoder declared = encoder(state, true);
         Verification<EncodedState> result;
         try {
-            result = verified(declared, state, bytesMax, featureLevel);
+            result = verified(declared, state, bytesMax);
         } catch (CodecException e) {
-            if (!tagged && !(ClassUtil.getRootCause(e) instanceof Blocks.TooLargeException)) {
-                throw new CodecException(e.getMessage() + "; " + ACTIVATE, e);
-            }
-            return inferred(declared, state, bytesMax, featureLevel).orElseThrow(() -> e);
+            return inferred(declared, state, bytesMax).orElseThrow(() -> e);
         }
-        return result.failure() == null || !tagged
+        return result.failure() == null
                 ? result
-                : inferred(declared, state, bytesMax, featureLevel).orElse(result);
+                : inferred(declared, state, bytesMax).orElse(result);
     }
 
     /**
      * Retries with inferred type arguments. A generic state is first tried as the reply type of the same class, whose
      * type arguments may differ.
      */
-    private Optional<Verification<EncodedState>> inferred(
-            ValueEncoder declared, Object state, long bytesMax, int featureLevel) {
+    private Optional<Verification<EncodedState>> inferred(ValueEncoder declared, Object state, long bytesMax) {
         if (!(declared instanceof CborEncoder tried)) {
             return Optional.empty();
         }
-        int level = Math.max(featureLevel, FeatureLevel.TAGGED_ENCODING);
         return inferredType(state)
                 .filter(type -> !type.toCanonical().equals(tried.form().type().toCanonical()))
-                .map(type -> verified(new CborEncoder(cbor.form(type), cbor.roundTrip()), state, bytesMax, level));
+                .map(type -> verified(new CborEncoder(cbor.form(type), cbor.roundTrip()), state, bytesMax));
     }
 
     private Optional<JavaType> inferredType(Object state) {
@@ -664,19 +624,16 @@ public final class GroupCodec implements Codec {
                 : Optional.empty();
     }
 
-    private static Verification<EncodedState> verified(
-            ValueEncoder encoder, Object state, long bytesMax, int featureLevel) {
-        ValueEncoder.CheckedState checked = encoder.encodeState(state, bytesMax, featureLevel);
+    private static Verification<EncodedState> verified(ValueEncoder encoder, Object state, long bytesMax) {
+        ValueEncoder.CheckedState checked = encoder.encodeState(state, bytesMax);
         Difference difference = checked.difference();
         String failure = null;
         if (checked.heapTooSmall()) {
             failure = "the heap of " + (Runtime.getRuntime().maxMemory() >> 20)
                     + " MiB is too small to decode and verify it; raise -Xmx";
         } else if (difference != null && difference.severity() != Difference.Severity.CLASS_ONLY) {
-            failure = "decoding changes the state, as " + difference.toString(state) + "; "
-                    + (featureLevel >= FeatureLevel.TAGGED_ENCODING
-                            ? "deploy a version whose state survives encoding"
-                            : ACTIVATE);
+            failure = "decoding changes the state, as " + difference.toString(state)
+                    + "; deploy a version whose state survives encoding";
         }
         return new Verification<>(checked.encoded(), failure);
     }

@@ -2,7 +2,6 @@ package io.murmuration.codec;
 
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.EncodedState;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Verification;
 import io.murmuration.machine.spi.StateWrapper;
 import java.lang.ref.WeakReference;
@@ -118,7 +117,7 @@ public final class InitialStates {
 
     private static Contents capture(Object initial, Codec codec) {
         try {
-            Verification<EncodedState> result = codec.encodeAndVerifyState(initial, BYTES_MAX, FeatureLevel.LATEST);
+            Verification<EncodedState> result = codec.encodeAndVerifyState(initial, BYTES_MAX);
             return new Contents(result.encoded(), result.failure() == null);
         } catch (Codec.CodecException unencodable) {
             return new Contents(null, false);

@@ -46,7 +46,7 @@ record OverlappingEncoder(List<CborEncoder> candidates) implements ValueEncoder 
     }
 
     @Override
-    public CheckedState encodeState(Object state, long bytesMax, int featureLevel) {
+    public CheckedState encodeState(Object state, long bytesMax) {
         throw new Codec.CodecException(
                 "The state is both a " + candidates.get(0).form().manifest() + " and a "
                         + candidates.get(1).form().manifest() + ". Wrap it in a record.",

@@ -36,8 +36,8 @@ interface ValueEncoder {
      */
     Checked encode(Object value, boolean tagged);
 
-    /** Like {@link #encode}, for a state of at most {@code bytesMax} bytes in the encoding of a feature level. */
-    CheckedState encodeState(Object state, long bytesMax, int featureLevel);
+    /** Like {@link #encode}, for a state of at most {@code bytesMax} bytes. */
+    CheckedState encodeState(Object state, long bytesMax);
 
     /** The encoder for a value whose declared type is known. Only a class that fits several types needs it. */
     default ValueEncoder declaredAs(Supplier<JavaType> declared) {

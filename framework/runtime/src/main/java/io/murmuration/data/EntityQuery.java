@@ -29,11 +29,6 @@ public record EntityQuery(String kind, String key, String after, int limit) impl
         return new EntityDocuments(state, codec, bytesMax).answer(this);
     }
 
-    @Override
-    public String needs() {
-        return "A member cannot show entities, which needs 0.4.0 or later.";
-    }
-
     static EntityQuery of(RowInput in) {
         return new EntityQuery(in.text(), in.text(), in.text(), (int) in.number());
     }

@@ -46,7 +46,6 @@ public record KeyRoomQuery() implements OperatorQuery {
                 .put("end", end)
                 .put("keptFrom", keptFrom)
                 .put("group", state.blueprint().id().toString())
-                .put("level", state.rules().level())
                 .put("oldestMillis", oldest == null ? 0 : state.time().elapsedMillis() - oldest.elapsedMillis())
                 .put("millis", keys.retention().millis()));
     }

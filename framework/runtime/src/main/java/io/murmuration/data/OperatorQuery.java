@@ -6,20 +6,12 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An operator's read of one replica, whose answer is JSON. It is sent as a query with a reserved serializer id, which
- * an older node declines.
- */
+/** An operator's read of one replica, whose answer is JSON. It is sent as a query with a reserved serializer id. */
 public sealed interface OperatorQuery permits EntityQuery, KeyRoomQuery, PreviewQuery, SampleQuery {
     Encoded encoded();
 
     /** Runs on the Machine's thread, with bounded work. */
     byte[] answer(AppliedState<?> state, Codec codec, int bytesMax);
-
-    /** Begins the error if a member declines it. */
-    default String needs() {
-        return "A member cannot answer this, which needs 0.6.0 or later.";
-    }
 
     /** Reverses {@link #encoded}. Returns null for any other query. */
     static @Nullable OperatorQuery of(Encoded query) {

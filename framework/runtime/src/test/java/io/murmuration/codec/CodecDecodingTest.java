@@ -120,7 +120,7 @@ class CodecDecodingTest {
             for (int at = 0; at + 20 < keys.size(); at += 20) {
                 C value = command.apply(new TreeMap<>(family.subMap(keys.get(at), keys.get(at + 20))));
 
-                assertThat(reading.decode(writing.encodeForLog(value).exact())).isEqualTo(value);
+                assertThat(reading.decode(writing.encodeForLog(value))).isEqualTo(value);
             }
         }
     }

@@ -26,8 +26,6 @@ import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
-import io.murmuration.core.model.Encodings;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Command;
 import java.io.IOException;
 import java.time.Instant;
@@ -96,7 +94,7 @@ class CodecFidelityTest {
     @SuppressWarnings("unchecked") // decoded under the name of its class
     private static <C> C logged(C command) {
         Codec codec = codec(0L, command.getClass());
-        return (C) codec.decode(codec.encodeForLog(command).exact());
+        return (C) codec.decode(codec.encodeForLog(command));
     }
 
     private static void assertRefused(Object command, String... words) {
@@ -330,17 +328,15 @@ class CodecFidelityTest {
     @Test
     void marksACommandOnlyIfItNeedsTheTaggedEncoding() {
         Codec codec = codec(0L, Tags.class);
-        Encodings unordered = codec.encodeForLog(new Tags(Set.of("b", "a")));
-        Encodings ordered = codec.encodeForLog(new Tags(new LinkedHashSet<>(List.of("b", "a"))));
-        Encodings alike = codec.encodeForLog(new Tags(new TreeSet<>(List.of("b", "a"))));
+        Encoded unordered = codec.encodeForLog(new Tags(Set.of("b", "a")));
+        Encoded ordered = codec.encodeForLog(new Tags(new LinkedHashSet<>(List.of("b", "a"))));
+        Encoded sorted = codec.encodeForLog(new Tags(new TreeSet<>(List.of("b", "a"))));
 
-        assertThat(unordered.needsFeatureLevel()).isFalse();
-        assertThat(codec.featureLevel(unordered.exact())).isZero();
-        assertThat(codec.featureLevel(ordered.exact())).isOne();
-        assertThat(ordered.base()).isNull();
-        assertThat(ordered.whyNoBase()).contains("Tags.tags[0]");
-        assertThat(codec.featureLevel(alike.exact())).isOne();
-        assertThat(codec.decode(alike.base())).isEqualTo(new Tags(Set.of("a", "b")));
+        assertThat(unordered.manifest()).isEqualTo(Tags.class.getName());
+        assertThat(CborTags.mayOccurIn(unordered.bytes())).isFalse();
+        assertThat(List.of(ordered, sorted)).allMatch(each -> each.manifest().equals(Tags.class.getName() + ";tagged"));
+        assertThat(((Tags) codec.decode(ordered)).tags()).containsExactly("b", "a");
+        assertThat(((Tags) codec.decode(sorted)).tags()).isInstanceOf(TreeSet.class);
     }
 
     record ListNames() implements Command<Set<String>> {}
@@ -356,10 +352,6 @@ class CodecFidelityTest {
         assertThat(plain.readerFor(plain.getTypeFactory().constructFromCanonical(reply.manifest()))
                         .<Set<String>>readValue(reply.bytes()))
                 .containsOnly("a", "b");
-        assertThat(codec.atBaseLevel(reply)).isNull();
-        assertThat(CborTags.mayOccurIn(
-                        codec.atBaseLevel(codec.encode(Set.of("a"))).bytes()))
-                .isFalse();
     }
 
     record Histogram() implements Command<Map<Integer, Long>> {}
@@ -370,9 +362,6 @@ class CodecFidelityTest {
         for (Object state : List.of(Map.of(7L, 500L), Map.of("a", List.of(Optional.of(1))), Map.of(1, 2L), Map.of())) {
             assertThat(codec.decodeState(codec.encodeState(state, 1_000))).isEqualTo(state);
         }
-        assertThat(codec.encodeAndVerifyState(Map.of(7L, 500L), 1_000, FeatureLevel.BASE)
-                        .failure())
-                .contains("java.lang.Long", "feature level 1");
         assertThatThrownBy(() -> codec.encodeState(Map.of(7L, new Animal()), 1_000))
                 .isInstanceOf(Codec.CodecException.class);
         EncodedState forged = new EncodedState(
@@ -415,8 +404,8 @@ class CodecFidelityTest {
     @Test
     void aStateWithItsOwnFormatIsComparedByEncodingAgainAndByItsEquals() {
         Codec codec = codec(Roster.of(List.of()), Tags.class);
-        Function<Roster, String> failure = state ->
-                codec.encodeAndVerifyState(state, 1_000, FeatureLevel.LATEST).failure();
+        Function<Roster, String> failure =
+                state -> codec.encodeAndVerifyState(state, 1_000).failure();
 
         assertThat(failure.apply(new Roster(List.of("a", "b"), ""))).isNull();
         assertThat(failure.apply(new Roster(List.of("a", "a"), ""))).contains("had 2 elements and came back with 1");
@@ -430,7 +419,7 @@ class CodecFidelityTest {
     void aNullOptionalIsEmptyInACommandAndRefusedInAState() {
         assertThat(logged(new Note(null)).text()).isEmpty();
         assertThat(codec(new Note(Optional.empty()), Tags.class)
-                        .encodeAndVerifyState(new Note(null), 1_000, FeatureLevel.LATEST)
+                        .encodeAndVerifyState(new Note(null), 1_000)
                         .failure())
                 .contains("Note.text was null");
     }

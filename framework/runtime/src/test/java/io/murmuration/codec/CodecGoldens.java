@@ -72,6 +72,11 @@ public final class CodecGoldens {
         }
     }
 
+    /** The bytes of every sample in every version, including those that are only read. */
+    public List<byte[]> allBytes() {
+        return list().stream().flatMap(file -> read(file).values().stream()).toList();
+    }
+
     public List<Path> list() {
         try (Stream<Path> files = Files.list(folder)) {
             return files.sorted().toList();

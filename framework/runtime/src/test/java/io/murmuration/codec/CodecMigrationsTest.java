@@ -275,7 +275,7 @@ class CodecMigrationsTest {
                 Instant.ofEpochSecond(1, 2),
                 Optional.empty());
 
-        Object migrated = after.decode(before.encodeForLog(new Old.Keep(value)).exact());
+        Object migrated = after.decode(before.encodeForLog(new Old.Keep(value)));
 
         assertThat(((New.Keep) migrated).values())
                 .hasSize(2)

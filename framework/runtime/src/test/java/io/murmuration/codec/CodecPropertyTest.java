@@ -7,7 +7,6 @@ import io.murmuration.actor.cbor.CborMapping;
 import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.codec.cbor.WriteMode;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.FeatureLevel;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collection;
@@ -55,9 +54,7 @@ class CodecPropertyTest {
 
             assertThat(behavior(checked.copy())).isEqualTo(behavior(value));
             assertThat(checked.difference()).isNull();
-            assertThat(encoder.encodeState(value, Long.MAX_VALUE, FeatureLevel.LATEST)
-                            .difference())
-                    .isNull();
+            assertThat(encoder.encodeState(value, Long.MAX_VALUE).difference()).isNull();
             assertThat(encoder.form().canonical(checked.copy(), encoder.form().write(checked.copy(), WriteMode.TAGGED)))
                     .as("the bytes that replicas compare")
                     .isEqualTo(encoder.form().canonical(value, checked.encoded().bytes()));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Command;
 import java.io.IOException;
 import java.util.AbstractSet;
@@ -140,16 +139,13 @@ class CodecSequencedTest {
     }
 
     @Test
-    void commandsEntitiesAndEarlierLevelsStoreAReversedViewAsItsCopy() {
+    void commandsAndEntitiesStoreAReversedViewAsItsCopy() {
         Codec codec = CODECS.of(Recent.class);
         Recent view = reversed().findFirst().orElseThrow();
         Recent copy = new Recent(new LinkedHashSet<>(view.ids()), new LinkedHashMap<>(view.prices()));
-        int released = FeatureLevel.BOUNDED_REPLIES - 1;
 
         assertThat(codec.encode(view)).isEqualTo(codec.encode(copy));
         assertThat(codec.encodeEntity(view)).isEqualTo(codec.encodeEntity(copy));
-        assertThat(codec.encodeAndVerifyState(view, Long.MAX_VALUE, released))
-                .isEqualTo(codec.encodeAndVerifyState(copy, Long.MAX_VALUE, released));
     }
 
     @Test

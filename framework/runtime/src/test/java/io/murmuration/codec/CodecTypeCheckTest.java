@@ -183,7 +183,6 @@ public class CodecTypeCheckTest {
             for (List<?> reply : List.<List<?>>of(List.of(), List.of(element), new CopyOnWriteArrayList<>())) {
                 Encoded encoded = both.encodeReply(reply, request);
                 assertThat(encoded).isEqualTo(alone.encode(reply));
-                assertThat(both.atBaseLevel(encoded)).isEqualTo(alone.atBaseLevel(encoded));
                 assertThat(both.copyReply(reply, request)).isEqualTo(reply);
                 assertThat(both.copy(reply)).isEqualTo(reply);
             }

@@ -20,7 +20,6 @@ import io.murmuration.actor.codec.CodecTypes.Square;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.Encodings;
 import io.murmuration.machine.Command;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -125,11 +124,10 @@ public class CodecUserTest {
         Codec codec = codec(0L, Days.class);
         Days days = new Days(BitSet.valueOf(new long[] {5}));
 
-        Encodings encodings = codec.encodeForLog(days);
+        Encoded encoded = codec.encodeForLog(days);
 
-        assertThat(codec.decode(encodings.exact())).isEqualTo(days);
-        assertThat(encodings.base()).isNull();
-        assertThat(encodings.whyNoBase()).contains("can be encoded, but not decoded", "java.util.BitSet");
+        assertThat(codec.decode(encoded)).isEqualTo(days);
+        assertThat(encoded.manifest()).endsWith(";tagged");
     }
 
     @Test

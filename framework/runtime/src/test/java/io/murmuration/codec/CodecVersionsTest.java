@@ -52,7 +52,7 @@ class CodecVersionsTest {
     }
 
     private static Set<String> partsOf(Join command) {
-        Set<String> parts = codec.partsOf(codec.encodeForLog(command).exact());
+        Set<String> parts = codec.partsOf(codec.encodeForLog(command));
         assertThat(Stream.concat(codec.types().stream(), codec.typeParts().stream()))
                 .containsAll(parts);
         return parts.stream()
@@ -71,8 +71,7 @@ class CodecVersionsTest {
 
     @Test
     void theLeaderRefusesAConstantThatItLacksAndWhatIsNoCommand() {
-        Encoded gold = codec.encodeForLog(new Join(new Trial(7), Optional.of(Tier.GOLD)))
-                .exact();
+        Encoded gold = codec.encodeForLog(new Join(new Trial(7), Optional.of(Tier.GOLD)));
         byte[] newer = new String(gold.bytes(), StandardCharsets.ISO_8859_1)
                 .replace("GOLD", "IRON")
                 .getBytes(StandardCharsets.ISO_8859_1);

@@ -7,7 +7,6 @@ import io.murmuration.Group;
 import io.murmuration.core.apply.entities.EntityHash;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.hash.Digest;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.machine.Applied;
@@ -234,12 +233,5 @@ class EntityEncodingTest {
         } finally {
             ActorTestKit.shutdown(later);
         }
-    }
-
-    @Test
-    void everyCommandNeedsALevelThatNoReleaseWithoutEntitiesHas() {
-        Codec codec = notes().codec;
-
-        assertThat(codec.featureLevel(codec.encode(new Put("a", "")))).isEqualTo(FeatureLevel.PENDING_WORK);
     }
 }

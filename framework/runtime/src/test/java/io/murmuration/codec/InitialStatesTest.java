@@ -30,7 +30,7 @@ final class InitialStatesTest {
             }
 
             @Override
-            public Verification<EncodedState> encodeAndVerifyState(Object state, long bytesMax, int level) {
+            public Verification<EncodedState> encodeAndVerifyState(Object state, long bytesMax) {
                 if (entered.complete(null)) {
                     release.join();
                 }

@@ -22,9 +22,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * under that release. Only the rounds call it, and they do not wait for its requests.
  */
 final class DropGate {
-    /** From this level on, the map may store what 0.4.0 cannot read. */
-    private static final int LEVEL = 7;
-
     /** The pause once all have agreed, in refresh intervals. A release may keep its drops for years. */
     private static final int AGREED_INTERVALS = 10;
 
@@ -56,7 +53,7 @@ final class DropGate {
         this.checkedAt = context.scheduler().nanos();
     }
 
-    /** Begins a check if one is due. One that fails, as at a member of an earlier release, is simply repeated. */
+    /** Begins a check if one is due. One that fails is simply repeated. */
     void follow(PlacementMap map, long now) {
         NodeEntry self = map.nodes().get(node);
         long pause =
@@ -120,17 +117,6 @@ final class DropGate {
         if (ready == tally.counted()) {
             return CompletableFuture.completedFuture(null);
         }
-        return hasLevel(tally)
-                .thenCompose(active -> active
-                        ? group.ask(new ReportDrops(node, self.version(), ready ? names : List.of()), TIMEOUT)
-                        : CompletableFuture.completedFuture(null));
-    }
-
-    /** Only the members of the placement group see its level, so one of them reports first. */
-    private CompletionStage<Boolean> hasLevel(ReadDrops.Tally tally) {
-        Replica<?> member = group.slot(PlacementMap.PLACEMENT).replica();
-        return tally.begun() || member == null
-                ? CompletableFuture.completedFuture(tally.begun())
-                : member.status().thenApply(status -> status.featureLevel() >= LEVEL);
+        return group.ask(new ReportDrops(node, self.version(), ready ? names : List.of()), TIMEOUT);
     }
 }

@@ -27,9 +27,6 @@ final class LeaderReports {
     /** How often an unchanged configuration is reported with a later index, while a node fails to erase its replica. */
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** From this level on, the map may store what 0.2.0 cannot read. */
-    private static final int ADOPT_LEVEL = 4;
-
     private final String node;
     private final ServiceIdentity identity;
     private final int bytes;
@@ -136,8 +133,7 @@ final class LeaderReports {
 
     /** Whether the map has yet to learn which groups this one has superseded. */
     static boolean lacksAncestry(ShardEntry shard, Inspection replica) {
-        return replica.status().featureLevel() >= ADOPT_LEVEL
-                && !shard.predecessors().containsAll(replica.ancestry().predecessors());
+        return !shard.predecessors().containsAll(replica.ancestry().predecessors());
     }
 
     private void adopt(
@@ -160,7 +156,7 @@ final class LeaderReports {
         predecessors.removeAll(replica.ancestry().predecessors());
         predecessors.addAll(replica.ancestry().predecessors());
         predecessors.remove(seen.groupId());
-        if (replica.status().featureLevel() >= ADOPT_LEVEL && (known != null || !predecessors.isEmpty())) {
+        if (known != null || !predecessors.isEmpty()) {
             due.add(new Adopt(identity, shard.number(), shard.revision(), seen, List.copyOf(predecessors)));
         } else if (shard.accepts(seen)) {
             led.add(new Led(shard.number(), seen));

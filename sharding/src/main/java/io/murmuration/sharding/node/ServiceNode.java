@@ -10,12 +10,9 @@ import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.placement.Growth;
 import io.murmuration.sharding.placement.NodeEntry;
-import io.murmuration.sharding.placement.PlacementCommand.Adopt;
 import io.murmuration.sharding.placement.PlacementCommand.Drain;
 import io.murmuration.sharding.placement.PlacementCommand.Leave;
-import io.murmuration.sharding.placement.PlacementCommand.Led;
 import io.murmuration.sharding.placement.PlacementCommand.Observe;
-import io.murmuration.sharding.placement.PlacementCommand.ReportLeaders;
 import io.murmuration.sharding.placement.PlacementMap;
 import io.murmuration.sharding.placement.PlacementView;
 import io.murmuration.sharding.placement.Planning;
@@ -255,19 +252,8 @@ public final class ServiceNode {
         }
     }
 
-    private static boolean isOfUnknownType(Throwable failure) {
-        return failure instanceof NotAppliedException.Unsupported
-                || RefusalCause.of(failure.getMessage()) == RefusalCause.RELEASES_MIXED;
-    }
-
     private CompletionStage<Void> send(Command<?> report) {
-        return ask(report).thenAccept(reply -> agent.answered(report, reply)).exceptionallyCompose(failed -> {
-            if (report instanceof Adopt adopt && isOfUnknownType(Failures.cause(failed))) {
-                // A member of the placement group runs 0.2.0, whose map takes any other group for the successor.
-                return ask(new ReportLeaders(adopt.identity(), List.of(new Led(adopt.shard(), adopt.configuration()))));
-            }
-            return CompletableFuture.failedFuture(failed);
-        });
+        return ask(report).thenAccept(reply -> agent.answered(report, reply));
     }
 
     /** The placement group cannot bootstrap without all its initial members, even those that host no shard. */

@@ -98,7 +98,7 @@ final class PageRead<R> {
             shard = shards[asked++];
             wanted = merge.wanted();
         }
-        ask(shard, wanted, failure -> explained(service, shard, failure), rows -> {
+        ask(shard, wanted, rows -> {
             boolean last;
             synchronized (this) {
                 merge.add(shard, service.definition().groupName(shard), rows);
@@ -122,7 +122,7 @@ final class PageRead<R> {
             shard = shards[asked++];
         }
         String group = service.definition().groupName(shard);
-        ask(shard, wanted, failure -> explained(group, "count", "0.6.0", failure), part -> {
+        ask(shard, wanted, part -> {
             if (part.refusal().isPresent()) {
                 throw new NotAppliedException.QueryFailed("Shard " + shard + " cannot return its part of a count. "
                         + part.refusal().get().replace("<group>", group));
@@ -163,7 +163,7 @@ final class PageRead<R> {
 
     private void answerOnItsShard(PageMerge.Row row, Optional<String> next) {
         ValueCodec codec = service.codecs().apply(row.shard());
-        ask(row.shard(), new AnswerOne(codec.encode(query), row.key(), next), failure -> failure, answered -> {
+        ask(row.shard(), new AnswerOne(codec.encode(query), row.key(), next), answered -> {
             synchronized (this) {
                 parts.add(new Part(row.shard(), ReadRows.only(source(), row.key()), answered.checksum()));
             }
@@ -217,6 +217,10 @@ final class PageRead<R> {
         }
     }
 
+    private <T> void ask(int shard, Query<T> request, Consumer<T> then) {
+        ask(shard, request, UnaryOperator.identity(), then);
+    }
+
     private <T> void ask(int shard, Query<T> request, UnaryOperator<Throwable> explain, Consumer<T> then) {
         Duration timeout = left.get();
         if (timeout.compareTo(Duration.ZERO) <= 0) {
@@ -241,22 +245,6 @@ final class PageRead<R> {
                 guarded(() -> then.accept(value));
             }
         });
-    }
-
-    /** Reading rows runs no application code, so it fails as a query on a member that does not know it. */
-    static Throwable explained(ShardedPages service, int shard, Throwable failure) {
-        return explained(service.definition().groupName(shard), "page", "0.4.0", failure);
-    }
-
-    private static Throwable explained(String group, String what, String release, Throwable failure) {
-        if (!(failure instanceof NotAppliedException.QueryFailed)) {
-            return failure;
-        }
-        Throwable explained = new NotAppliedException.QueryFailed("A member of " + group
-                + " cannot return its part of a " + what + ". That needs Murmuration " + release + " or later,"
-                + " so upgrade all nodes, and use queryAll until then.");
-        explained.addSuppressed(failure);
-        return explained;
     }
 
     private void cancelIfEnded() {

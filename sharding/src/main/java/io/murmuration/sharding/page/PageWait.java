@@ -82,9 +82,8 @@ final class PageWait<R, T> {
                             timeout,
                             (client, rest) -> client.await(
                                     new ReadChecksum(part.rows()), now -> now.value() != part.checksum(), rest));
-            CompletableFuture<?> unused = wait.handle((now, failure) -> failure == null
-                    ? changed.complete(true)
-                    : changed.completeExceptionally(PageRead.explained(service, part.shard(), failure)));
+            CompletableFuture<?> unused = wait.handle((now, failure) ->
+                    failure == null ? changed.complete(true) : changed.completeExceptionally(failure));
             unused = changed.whenComplete((any, failure) -> wait.cancel(false));
         }
     }

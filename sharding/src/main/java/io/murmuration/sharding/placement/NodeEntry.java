@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param inCluster whether the placement leader sees it as a reachable member of the Pekko cluster
  * @param since when {@code health} last changed
  * @param drops the tables and kinds that it is ready to drop, as reported since {@code version}. Pages of the map leave
- *     them out, because releases up to 0.4.0 cannot read them
+ *     them out
  */
 public record NodeEntry(
         String name,

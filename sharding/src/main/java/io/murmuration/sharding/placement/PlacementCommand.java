@@ -18,7 +18,7 @@ public sealed interface PlacementCommand {
 
     /**
      * The tables and kinds that a node is ready to drop. It is ignored unless {@code version} is the node's, and it
-     * replaces that. The next {@link ReportNode}, which every new process sends, withdraws it. Needs feature level 7.
+     * replaces that. The next {@link ReportNode}, which every new process sends, withdraws it.
      */
     record ReportDrops(String node, long version, List<String> names) implements PlacementCommand, Command<Void> {}
 

@@ -8,7 +8,8 @@ public record ReadDrops(String node, List<String> names) implements Query<ReadDr
     /**
      * The answer.
      *
-     * @param begun whether any node is ready for a drop, which shows that the placement group has feature level 7
+     * @param begun whether any node is ready for a drop. A node of 0.6.0 reports nothing before that, unless it is a
+     *     member of the placement group
      * @param counted whether the asking node is ready for these
      * @param agreed whether all are
      * @param awaited names some of those that are not

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param holders the nodes that have reported a replica, and not yet its erasure; sorted
  * @param lost those of the holders that have lost their data; sorted
  * @param failure the last failure, unless a move has succeeded since
- * @param superseded the ids of the groups that must never serve it again, oldest first. Absent until there is one, so
- *     that 0.2.0 can read the entry
+ * @param superseded the ids of the groups that must never serve it again, oldest first. Absent until there is one
  */
 public record ShardEntry(
         int number,

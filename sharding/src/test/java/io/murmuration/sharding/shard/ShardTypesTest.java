@@ -188,7 +188,7 @@ class ShardTypesTest {
         assertThat(codec.copy(new Bound("asked"))).isEqualTo(new Bound("asked"));
         for (Object sent : List.of(Signal.GO, new Rebound("sent"), new Touch())) {
             Envelope<?> envelope = new Envelope<>(SENDER, 1, 1, sent);
-            assertThat(codec.decode(codec.encodeForLog(envelope).exact())).isEqualTo(envelope);
+            assertThat(codec.decode(codec.encodeForLog(envelope))).isEqualTo(envelope);
         }
 
         assertThatThrownBy(() -> codec(KIT, orders(0L).emitting(Bound.class).covering(Order.class)))

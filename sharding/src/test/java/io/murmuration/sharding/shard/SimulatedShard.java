@@ -118,8 +118,7 @@ final class SimulatedShard implements LeaderPort {
     @SuppressWarnings("unchecked") // the command declares its reply
     <R> CompletableFuture<R> ask(Command<R> command) {
         sequence++;
-        Entry entry = entry(new Payload.Proposed(
-                1, sequence, sequence, codec.encodeForLog(command).exact()));
+        Entry entry = entry(new Payload.Proposed(1, sequence, sequence, codec.encodeForLog(command)));
         if (group.machine().options().needsDryRun()) {
             tasks.dryRun(new DryRun(entry.index(), List.of(entry), true));
             runTasks();

@@ -92,7 +92,7 @@ final class OfflineApplicationTest {
 
         @Bean
         static NodeConfigOverrides overrides() {
-            return () -> ConfigFactory.parseString("murmuration { feature-level-max = 6, data-dir = live }");
+            return () -> ConfigFactory.parseString("murmuration { feature-level-max = 8, data-dir = live }");
         }
 
         @Bean
@@ -180,7 +180,7 @@ final class OfflineApplicationTest {
         assertThat(shop.replicationFactor()).isEqualTo(5);
         assertThat(loaded.get("profiles")).isEqualTo(List.of("large"));
         assertThat((Config) loaded.get("settings")).isEqualTo(ConfigFactory.parseString("""
-                murmuration.feature-level-max = 6
+                murmuration.feature-level-max = 8
                 pekko.serialization.jackson.murmuration-cbor.aliases { "com.example.Order#total" = sum }
                 """));
     }

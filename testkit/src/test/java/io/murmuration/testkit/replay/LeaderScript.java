@@ -126,7 +126,7 @@ final class LeaderScript {
     }
 
     Encoded encoded(Command<?> command) {
-        return application.codec.encodeForLog(command).exact();
+        return application.codec.encodeForLog(command);
     }
 
     Payload proposed(Encoded command) {

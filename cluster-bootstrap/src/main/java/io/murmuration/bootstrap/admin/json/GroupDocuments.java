@@ -78,7 +78,6 @@ public interface GroupDocuments {
             @Nullable Long unwrittenBytes,
             @Nullable CacheUse cache) {}
 
-    /** A node of 0.2.0 omits {@code groupId} and {@code role}. */
     record GroupExplanation(
             String group,
             String node,
@@ -86,7 +85,7 @@ public interface GroupDocuments {
             String summary,
             List<Problem> findings,
             @Nullable String groupId,
-            @Nullable String role)
+            String role)
             implements ReplicaHealth {}
 
     record Problem(String kind, @Nullable String about, String sentence) {}

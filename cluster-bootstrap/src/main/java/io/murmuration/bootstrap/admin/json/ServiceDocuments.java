@@ -46,16 +46,7 @@ public interface ServiceDocuments {
                     : Partitions.ofGroup(shards.get(0).group());
         }
 
-        /** Releases up to 0.5.0 do not report {@code unfitToLead}. */
-        public record Node(
-                String name,
-                String zone,
-                String state,
-                int replicas,
-                int leaders,
-
-                @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-                Boolean unfitToLead) {}
+        public record Node(String name, String zone, String state, int replicas, int leaders, boolean unfitToLead) {}
 
         public record Move(
                 String group,

@@ -40,9 +40,6 @@ public enum RefusalCause {
     ROWS_NOT_SWEPT(refused(quote(Refusals.ROWS_NOT_SWEPT) + "\\.?")),
     INDEX_MISMATCH(quote(Refusals.INDEX_MISMATCH) + ".*"),
     INCOMPATIBLE_RELEASE("The release on \\S+ " + quote(Refusals.INCOMPATIBLE_RELEASE) + ".*"),
-    /** A member lacks the level for a command's caller, or else its type. A leader's refusal does not tell which. */
-    UPGRADE_PENDING("\\S+, the leader of group \\S+, or another member cannot decode .* "
-            + quote("Recording its caller also needs feature level 7.") + ".*"),
     NONE_SET_ASIDE(quote(Refusals.NONE_SET_ASIDE)),
     KEYS_FULL(notApplied("the group retains [\\d,]+ idempotency keys and has no room")),
     /** Also when parked timers wait for room in it. */
@@ -206,7 +203,6 @@ public enum RefusalCause {
                     ROWS_NOT_SWEPT,
                     INDEX_MISMATCH,
                     INCOMPATIBLE_RELEASE,
-                    UPGRADE_PENDING,
                     NONE_SET_ASIDE,
                     REPLY_TOO_LARGE,
                     STORED_NAMESAKE,

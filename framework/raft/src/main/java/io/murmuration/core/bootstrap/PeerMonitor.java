@@ -1,6 +1,5 @@
 package io.murmuration.core.bootstrap;
 
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Members;
@@ -24,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * Detects what a running replica cannot learn from its own log: that another group has the same name, that this node
  * was removed or the group deleted while it was down, that another member has found a fork, that a majority has lost
  * its disks, or that an operator has recovered the group from another member. Not thread-safe.
- *
- * <p>It probes with messages that every build can read. Newer ones are sent only at {@link FeatureLevel#LINEAGE}.
  */
 public final class PeerMonitor {
 
@@ -47,7 +44,6 @@ public final class PeerMonitor {
     private final UUID group;
     private final Members founded;
     private final long timeout;
-    private final boolean probes;
     private final PeerPort port;
     private final OtherGroups others;
 
@@ -80,16 +76,14 @@ public final class PeerMonitor {
      *
      * @param recovered its journal, which must name a group
      * @param timeoutNanos T
-     * @param probes false if this node holds {@link FeatureLevel#LINEAGE} back, so that it only answers
      */
-    public PeerMonitor(Peer self, Recovered recovered, long timeoutNanos, boolean probes, PeerPort port, long now) {
+    public PeerMonitor(Peer self, Recovered recovered, long timeoutNanos, PeerPort port, long now) {
         this.self = self;
         this.group = Objects.requireNonNull(recovered.group(), "A running replica has a group.");
         this.founded = recovered.founded();
         this.members = recovered.members();
         this.predecessors = members.predecessors();
         this.timeout = timeoutNanos;
-        this.probes = probes;
         this.port = port;
         this.others = new OtherGroups(timeoutNanos);
         this.rotation = new ProbeRotation(self.incarnation().hashCode());
@@ -183,8 +177,7 @@ public final class PeerMonitor {
 
     /** {@return whether {@link #tick} must be called, about twice per election timeout} */
     public boolean needsTicks() {
-        return !reported.otherGroups().isEmpty()
-                || (probes && (!hasLeader || startProbes > 0 || predecessors.superseded()));
+        return !reported.otherGroups().isEmpty() || !hasLeader || startProbes > 0 || predecessors.superseded();
     }
 
     /**
@@ -214,12 +207,12 @@ public final class PeerMonitor {
             recheckAt = now + RECHECK_TIMEOUTS * timeout;
             reported.otherGroups().forEach(notice -> probe(notice.node()));
         }
-        if (probes && startProbes > 0 && Deadline.due(startProbeAt, now)) {
+        if (startProbes > 0 && Deadline.due(startProbeAt, now)) {
             startProbes--;
             startProbeAt = now + PROBE_TIMEOUTS * timeout;
             probeOutsiders(contacts);
         }
-        if (probes && predecessors.superseded() && Deadline.due(fenceAt, now)) {
+        if (predecessors.superseded() && Deadline.due(fenceAt, now)) {
             // A majority of the old members knows only the survivor, which may have left, and asks no other node.
             // A second recovery must be found before it grows.
             fenceAt = now + (isSole() ? PROBE_TIMEOUTS : PROBE_TIMEOUTS_MAX) * timeout;
@@ -227,7 +220,7 @@ public final class PeerMonitor {
                     .filter(node -> members.named(node).isEmpty())
                     .forEach(this::probe);
         }
-        if (probes && !hasLeader && Deadline.due(probeAt, now)) {
+        if (!hasLeader && Deadline.due(probeAt, now)) {
             pause = Math.min(2 * pause, PROBE_TIMEOUTS_MAX * timeout);
             probeAt = now + pause;
             askAround();

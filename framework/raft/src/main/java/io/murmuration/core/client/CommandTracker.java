@@ -372,7 +372,7 @@ final class CommandTracker {
             Failure failure = refused.isOfMixedReleases() ? Failure.RELEASES_MIXED : Failure.TYPE_UNKNOWN;
             fail(command, failure, ErrorMessages.undecodable(settings.group(), leader, command), out);
         } else {
-            fail(command, Failure.UNSUPPORTED, ErrorMessages.unknownType(settings.group(), leader, command), out);
+            fail(command, Failure.UNSUPPORTED, ErrorMessages.undecodable(settings.group(), leader, command), out);
         }
     }
 

@@ -2,7 +2,6 @@ package io.murmuration.core.client;
 
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.SourcedCommand;
-import io.murmuration.core.model.request.SystemCommand;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;
@@ -205,18 +204,6 @@ final class ErrorMessages {
                 command.session,
                 group,
                 command.sequence);
-    }
-
-    /** {@code RefusalCause} recognizes the text for a command with a caller. */
-    static String unknownType(String group, String leader, PendingCommand command) {
-        if (SystemCommand.of(command.command) != null) {
-            return "The feature level of group " + group + " is too low for this request, so it was not logged.";
-        }
-        return undecodable(group, leader, command)
-                + (SourcedCommand.hasCaller(command.command)
-                        ? " Recording its caller also needs feature level 7. Upgrade all members to 0.5.0 or later and"
-                                + " unset murmuration.feature-level-max, or remove HttpApi.recordingCallers."
-                        : "");
     }
 
     static String undecodable(String group, String leader, PendingCommand command) {

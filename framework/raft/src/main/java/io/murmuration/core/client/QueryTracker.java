@@ -3,7 +3,6 @@ package io.murmuration.core.client;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.WaitQuery;
 import io.murmuration.core.model.time.Deadline;
 import java.time.Duration;
@@ -67,7 +66,7 @@ final class QueryTracker {
     /** Until when each node is skipped. Bounded by the list of nodes. */
     private final Map<String, Long> avoided = new HashMap<>();
 
-    /** Those of them that were overloaded. They are alive, so a key lookup waits for them rather than miss a key. */
+    /** Those of them that were overloaded. They are alive, so a query that the others decline waits for them. */
     private final Set<String> overloaded = new HashSet<>();
 
     private long bytes;
@@ -372,7 +371,7 @@ final class QueryTracker {
         Effect.QueryAnswer result = new Effect.QueryAnswer(asked.request.number(), answer.index(), answer.reply());
         boolean ofRelease = answer.index() == 0
                 && answer.reply() instanceof ClientRpc.Reply.Declined declined
-                && (KeyedCommand.isKeyed(asked.query) || isOfOneRelease.test(declined.reason()));
+                && isOfOneRelease.test(declined.reason());
         if (!ofRelease) {
             remove(asked);
             out.add(result);

@@ -87,36 +87,17 @@ public interface Codec {
     }
 
     /**
-     * Encodes a command at the lowest feature level that preserves it.
+     * Encodes a command for the log, or a query for another node. Retries and replays compare these bytes, so the
+     * choice among several possible encodings must never change.
      *
-     * @param value a command
-     * @return its encodings, which this node has verified that it can decode
+     * @param value a command or query
+     * @return its encoding, which this node has verified that it can decode
      * @throws CodecException if no serializer accepts the value, or it would be decoded as a different value
      */
-    default Encodings encodeForLog(Object value) {
+    default Encoded encodeForLog(Object value) {
         Encoded encoded = encode(value);
         requireDecodable(encoded);
-        return Encodings.of(encoded);
-    }
-
-    /**
-     * Converts a reply for a snapshot of a group that has activated no feature level.
-     *
-     * @param reply the result of {@link #encode}, on any node
-     * @return an encoding that needs no feature level, or null if no such encoding preserves contents and order
-     */
-    default @Nullable Encoded atBaseLevel(Encoded reply) {
-        return reply;
-    }
-
-    /**
-     * Returns the feature level that must be active before a command is logged.
-     *
-     * @param command an encoding from {@link #encodeForLog}, on any node
-     * @return a {@link FeatureLevel}
-     */
-    default int featureLevel(Encoded command) {
-        return FeatureLevel.BASE;
+        return encoded;
     }
 
     /**
@@ -271,11 +252,10 @@ public interface Codec {
      *
      * @param state a state that no thread modifies during the call
      * @param bytesMax the maximum size of the encoded state
-     * @param featureLevel the active feature level, which limits the choice of encodings
      * @return the encoded state and the result of the comparison
      * @throws CodecException if the state cannot be encoded or decoded, or exceeds {@code bytesMax}
      */
-    default Verification<EncodedState> encodeAndVerifyState(Object state, long bytesMax, int featureLevel) {
+    default Verification<EncodedState> encodeAndVerifyState(Object state, long bytesMax) {
         return new Verification<>(encodeState(state, bytesMax), null);
     }
 

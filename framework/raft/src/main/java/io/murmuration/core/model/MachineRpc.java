@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface MachineRpc extends Rpc {
     /**
      * Reports the chained hash of the outcomes from the start of the current hash epoch up to an index. It is equal on
-     * all nodes of the same shape, unless one of them has diverged. From {@link FeatureLevel#LOGGED_RESULTS} on, it
-     * also reports the hash of a plain state at an index, under the fingerprint of that state's types.
+     * all nodes of the same shape, unless one of them has diverged. It also reports the hash of a plain state at an
+     * index, under the fingerprint of that state's types.
      *
      * @param shape the fingerprint of the sender's reply encoding ({@link Codec#replyShape}); hashes of different
      *     shapes are not comparable
@@ -33,8 +33,7 @@ public sealed interface MachineRpc extends Rpc {
 
     /**
      * Names the long dry run or query that occupies the sender's Machine, so that it does not occupy all other members
-     * too. The sender's Election repeats it, and each replaces the previous one. Needs
-     * {@link FeatureLevel#LOGGED_RESULTS}, and a type needs {@link FeatureLevel#BOUNDED_REPLIES}.
+     * too. The sender's Election repeats it, and each replaces the previous one.
      *
      * @param command the command's fingerprint, or the result of {@link #subject}
      * @param validNanos how long the report holds
@@ -59,13 +58,6 @@ public sealed interface MachineRpc extends Rpc {
         public String type() {
             int end = command.indexOf(SEPARATOR);
             return end < 0 ? "" : command.substring(end + 1);
-        }
-
-        /** The report as the members of a group at this feature level understand it. */
-        public StillFolding at(int featureLevel) {
-            return featureLevel >= FeatureLevel.BOUNDED_REPLIES
-                    ? this
-                    : new StillFolding(fingerprint(), validNanos, overdue);
         }
     }
 
@@ -111,7 +103,7 @@ public sealed interface MachineRpc extends Rpc {
      * @param dropping the tables and kinds that the release asks to delete
      * @param outdated the indices that the sender has not maintained, or whose old entries it still has
      * @param mismatched the indices that do not match its rows
-     * @param digest its {@link Codec#releaseDigest}; empty below {@link FeatureLevel#BOUNDED_REPLIES}
+     * @param digest its {@link Codec#releaseDigest}, or empty
      */
     record SchemaReport(
             long applied,
@@ -125,7 +117,7 @@ public sealed interface MachineRpc extends Rpc {
 
     /**
      * Asks a member's Machine to take the next step of a purge, and is repeated until that ends. It is sent only after
-     * an entry of the purge is committed, which needs {@link FeatureLevel#CHECKED_REPLAY}.
+     * an entry of the purge is committed.
      *
      * @param journal false to delete the replica's old data, and afterwards true to rewrite the node's journal
      * @param index the data that was deleted up to here must go
@@ -161,7 +153,7 @@ public sealed interface MachineRpc extends Rpc {
             implements MachineRpc {
         private static final Encoded PROBE = new Encoded(0, "murmuration.verify", new byte[0]);
 
-        /** The first request to a node: a query of no known type, which older builds decline without harm. */
+        /** The first request to a node: a query of no known type. */
         public static ClientRpc.Query probe(UUID comparison) {
             return new ClientRpc.Query(comparison, 0, PROBE, 1);
         }

@@ -96,7 +96,7 @@ class PeerMonitorTest {
     }
 
     private PeerMonitor monitor(Members founded, Members current) {
-        return new PeerMonitor(peer("n1"), journal(founded, current), T, true, port, 0);
+        return new PeerMonitor(peer("n1"), journal(founded, current), T, port, 0);
     }
 
     /** The same names on other disks. */

@@ -8,7 +8,6 @@ import io.murmuration.core.model.ClientRpc.QueryRefused;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.request.KeyedCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -159,13 +158,12 @@ class QueryTrackerTest {
     }
 
     @Test
-    void aKeyLookupThatOlderMembersDeclineWaitsForAnOverloadedOneUntilItFallsSilent() {
+    void aQueryThatAnotherReleaseDeclinesWaitsForAnOverloadedOneUntilItFallsSilent() {
         joined();
-        Encoded lookup = new KeyedCommand("key", 1, QUERY).wrapped();
-        effects.addAll(client.query(new Request(1, now, now + LONG.toNanos()), lookup, now));
+        effects.addAll(client.query(new Request(1, now, now + LONG.toNanos()), QUERY, now));
         Effect.SendQuery busy = one();
         refuse(busy, Refusal.OVERLOADED);
-        for (int older = 0; older < 2; older++) {
+        for (int other = 0; other < 2; other++) {
             Effect.SendQuery to = one();
             effects.addAll(client.received(
                     to.node(), new ClientRpc.Answer(to.rpc().gatewayId(), 1, 0, new Reply.Declined("Unknown.")), now));

@@ -169,8 +169,12 @@ public final class CborMapping {
         write(value, mode, to, large, false);
     }
 
-    /** Like the other {@code write}, and can preserve {@link ReversedViews}. */
-    public void write(
+    /** Like {@code write}, but preserves {@link ReversedViews}. */
+    public void writeState(Object state, WriteMode mode, OutputStream to, LargeContainers large) throws IOException {
+        write(state, mode, to, large, true);
+    }
+
+    private void write(
             Object value, WriteMode mode, OutputStream to, @Nullable LargeContainers large, boolean keepsViews)
             throws IOException {
         ObjectWriter writer = Objects.requireNonNull(writers.get(mode));

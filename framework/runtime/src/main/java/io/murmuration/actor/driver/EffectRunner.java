@@ -305,7 +305,7 @@ public final class EffectRunner {
             return new MachineMessage.NotDelivered(attempt, problem + ", which has no fold", null);
         }
         try {
-            Encoded result = codec.encodeForLog(command).exact();
+            Encoded result = codec.encodeForLog(command);
             return result.size() <= sent.bytesMax()
                     ? new MachineMessage.Delivered(attempt, result, null, givenUp)
                     : new MachineMessage.NotDelivered(

@@ -19,7 +19,6 @@ import io.murmuration.core.election.View;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ElectionRpc;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.MachineRpc.StillFolding;
 import io.murmuration.core.model.Recovered;
@@ -121,9 +120,9 @@ public final class ElectionDriver implements Effect.Port {
 
     /** Speaks for a Machine that a dry run or query occupies. If the last message is lost, the report expires. */
     private void reportFold(@Nullable StillFolding report) {
-        if ((report != null || foldReported) && core.members().featureLevel() >= FeatureLevel.LOGGED_RESULTS) {
+        if (report != null || foldReported) {
             StillFolding sent = report == null ? StillFolding.ENDED : report;
-            replica.sendToMachines(host, core.members(), sent.at(core.members().featureLevel()));
+            replica.sendToMachines(host, core.members(), sent);
         }
         foldReported = report != null;
     }

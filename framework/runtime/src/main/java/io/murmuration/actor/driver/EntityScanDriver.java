@@ -12,10 +12,8 @@ import io.murmuration.core.apply.entities.UnreadableKeys;
 import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.MachineRpc;
-import io.murmuration.core.model.Members;
 import io.murmuration.core.model.ReleaseFit;
 import io.murmuration.core.model.ReleaseFit.Adoption;
 import io.murmuration.core.model.table.Row;
@@ -37,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs an {@link EntityScan} and the check of the other values in the background: after a replica's replay, unless
  * {@link CleanScans} spares it that, after it has installed a snapshot, and when a result may have changed the outcome.
- * It reports the {@link ReleaseFit} to Log, and below feature level 8 the unreadable entities to the other members.
- * Nothing waits for the scan, so it first checks a sample of each index. Not thread-safe.
+ * It reports the {@link ReleaseFit} to Log. Nothing waits for the scan, so it first checks a sample of each index. Not
+ * thread-safe.
  */
 final class EntityScanDriver {
     private static final long RESCAN_PAUSE_NANOS = 5_000_000_000L;
@@ -62,7 +60,6 @@ final class EntityScanDriver {
     private final long startedMillis;
 
     private UnreadableKeys found = new UnreadableKeys(List.of());
-    private Members membersBeforeRestart = Members.NONE;
     private @Nullable EntityScan scan;
     private long scannedIndex;
     private long startedAt;
@@ -71,7 +68,6 @@ final class EntityScanDriver {
     private boolean listed;
     private boolean warnedOfAltered;
     private long sliceAt = Deadline.NEVER;
-    private long reportAt = Deadline.NEVER;
 
     /** Whether both scans wait, for the end of the replay or for the digest of the release. */
     private boolean postponed;
@@ -174,7 +170,6 @@ final class EntityScanDriver {
         EntityScans.Suspects left = node.takeSuspects(replica.group());
         if (left != null && left.group().equals(replica.id())) {
             suspects = left.keys();
-            membersBeforeRestart = left.members();
         }
         scannedIndex = core.applied().index();
         return suspects;
@@ -186,7 +181,6 @@ final class EntityScanDriver {
         if (scan != null || postponed || !found.keys().isEmpty()) {
             list();
         }
-        report();
     }
 
     private void list() {
@@ -248,7 +242,7 @@ final class EntityScanDriver {
     }
 
     long wakeAt() {
-        return Deadline.earlier(Deadline.earlier(sliceAt, reportAt), needsRescan() ? rescanAt : Deadline.NEVER);
+        return Deadline.earlier(sliceAt, needsRescan() ? rescanAt : Deadline.NEVER);
     }
 
     private boolean needsRescan() {
@@ -317,7 +311,6 @@ final class EntityScanDriver {
             failedValue = true;
         } else {
             found.suspect(entity);
-            reportAt = reportAt == Deadline.NEVER ? Deadline.after(host.nanos(), 0) : reportAt;
         }
         outdated = true;
         clean.doubt();
@@ -420,9 +413,6 @@ final class EntityScanDriver {
                 background.execute(() -> runSlice(running));
             }
         }
-        if (Deadline.due(reportAt, host.nanos())) {
-            report();
-        }
     }
 
     private boolean isOnDisk() {
@@ -470,10 +460,6 @@ final class EntityScanDriver {
         previous = slice.ended() ? "" : previous;
         if ((first || slice.ended()) && !sentence().isEmpty()) {
             host.log().warn("[{} machine] {}", replica.label(), sentence());
-            report();
-        } else if (slice.ended() && found.isEmpty() && core.appliedState().logsResults() && sendsKeys(core.members())) {
-            // The others may still hold a report of this node's previous release.
-            replica.sendToMachines(host, core.members(), new MachineRpc.CannotRead(List.of()));
         }
         if (slice.ended()) {
             node.unreadableEntities(replica.group(), slice.failure() == null ? countUnreadable() : 0);
@@ -501,33 +487,14 @@ final class EntityScanDriver {
         }
     }
 
-    /**
-     * A command has come before the report, or its key did not fit into it. The replica's next run continues to report,
-     * because another such command during the download would make that snapshot useless too.
-     */
+    /** The replica's next run still suspects these entities, and so holds a rollout until it has checked them. */
     void foldFailed(FoldFailed failure) {
         List<String> keys = Stream.concat(Stream.ofNullable(failure.unreadableEntity()), found.keys().stream())
                 .toList();
         if (!keys.isEmpty()) {
             found = new UnreadableKeys(keys);
-            node.leaveSuspects(replica.group(), new EntityScans.Suspects(replica.id(), found.keys(), core.members()));
-            report();
+            node.leaveSuspects(replica.group(), new EntityScans.Suspects(replica.id(), found.keys()));
         }
-    }
-
-    private void report() {
-        List<String> keys = found.keys();
-        Members members = core.hasState() ? core.members() : membersBeforeRestart;
-        reportAt = keys.isEmpty() ? Deadline.NEVER : Deadline.after(host.nanos(), MachineRpc.CannotRead.REPEAT_NANOS);
-        if (!keys.isEmpty() && sendsKeys(members)) {
-            replica.sendToMachines(host, members, new MachineRpc.CannotRead(keys));
-        }
-    }
-
-    /** A leader of release 0.5.0 needs them even if it logs results, because it ignores the announced fit. */
-    private static boolean sendsKeys(Members members) {
-        return members.featureLevel() >= FeatureLevel.CHECKED_REPLAY
-                && members.featureLevel() < FeatureLevel.BOUNDED_REPLIES;
     }
 
     void undecodable(long snapshot) {

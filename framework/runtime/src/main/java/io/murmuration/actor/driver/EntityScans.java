@@ -1,6 +1,5 @@
 package io.murmuration.actor.driver;
 
-import io.murmuration.core.model.Members;
 import io.murmuration.core.model.time.Deadline;
 import java.util.HashMap;
 import java.util.List;
@@ -27,8 +26,8 @@ public final class EntityScans {
     private static final long PAUSE_NANOS = 1_000_000_000;
     private static final long REPEATED_NANOS_MAX = 120_000_000_000L;
 
-    /** The keys that a replica could not read when a fold stopped it, and the members to report them to. */
-    record Suspects(UUID group, List<String> keys, Members members) {}
+    /** The keys that a replica could not read when a fold stopped it. */
+    record Suspects(UUID group, List<String> keys) {}
 
     /** How many entities and other values of a group a release cannot read. Members compare that in a rollout. */
     public record Unreadable(long entities, long values) {

@@ -1,6 +1,5 @@
 package io.murmuration.actor.driver;
 
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -14,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides from its journal whether and how a replica is erased. A tombstone voids all earlier records, and then the
- * snapshots and those records are deleted. After a crash in between, another run finishes the job. A replica that has
- * not activated feature level 2 gets no tombstone, so that the node can still be rolled back. Not thread-safe.
+ * snapshots and those records are deleted. After a crash in between, another run finishes the job. Not thread-safe.
  */
 public final class Erasure {
     /** How many records {@link #showsReplica} must see, from the start of the journal. */
@@ -108,9 +106,7 @@ public final class Erasure {
         if (!reason.force() && (journal == null || isMember(journal, new Peer(node, incarnation)))) {
             return new Keep(journal == null ? Objects.requireNonNull(corrupt) : stillMember(group, node));
         }
-        return reason.deletedAt() == 0 && journal != null && journal.members().featureLevel() < FeatureLevel.LINEAGE
-                ? new Delete(lastSequenceNr)
-                : new WriteTombstone(new StoreRecord.Erased(id, incarnation, reason.deletedAt()));
+        return new WriteTombstone(new StoreRecord.Erased(id, incarnation, reason.deletedAt()));
     }
 
     /** Null if the records contradict each other. */

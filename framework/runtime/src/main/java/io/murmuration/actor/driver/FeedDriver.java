@@ -102,7 +102,7 @@ final class FeedDriver implements FeedReader {
     }
 
     FeedView view(String projection) {
-        boolean activated = core.members().featureLevel() >= FeatureLevel.CHECKED_REPLAY
+        boolean activated = core.members().featureLevel() >= FeatureLevel.FLOOR
                 && core.appliedState().upgradedVersion()
                         >= core.blueprint().machine().options().version();
         FeedView view = feed.view(projection, activated, core.time().elapsedMillis());

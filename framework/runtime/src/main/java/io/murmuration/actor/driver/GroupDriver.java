@@ -8,7 +8,6 @@ import io.murmuration.actor.Wire;
 import io.murmuration.core.bootstrap.Bootstrap;
 import io.murmuration.core.bootstrap.HaltedReplica;
 import io.murmuration.core.bootstrap.PeerMonitor;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Lineage;
@@ -40,10 +39,9 @@ public final class GroupDriver implements Bootstrap.Port {
      * The settings of the replica.
      *
      * @param electionTimeoutNanos T
-     * @param probes whether the replica may send the messages of {@link FeatureLevel#LINEAGE}
      * @param keptHistories the tokens with which an operator has lifted a halt
      */
-    public record Settings(String group, long electionTimeoutNanos, boolean probes, Collection<String> keptHistories) {}
+    public record Settings(String group, long electionTimeoutNanos, Collection<String> keptHistories) {}
 
     /** The actor or simulated node that supervises the replica. Its timer sends {@link GroupMessage.Tick}. */
     public interface Host extends LookupDriver.Host {
@@ -166,7 +164,7 @@ public final class GroupDriver implements Bootstrap.Port {
             core.membersAre(members);
             reporter.announce(members);
             toMonitor(monitor -> monitor.membersAre(members));
-        } else if (message instanceof GroupMessage.LevelIs m) {
+        } else if (message instanceof GroupMessage.Continues m) {
             toMonitor(monitor -> monitor.continues(m.predecessors()));
             announceAncestry(m.predecessors(), "");
         } else if (message instanceof GroupMessage.Supersede m) {

@@ -12,8 +12,8 @@ import io.murmuration.core.apply.Image;
 import io.murmuration.core.log.Effect;
 import io.murmuration.core.log.Port;
 import io.murmuration.core.log.ReplicatedLog;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.text.Remedy;
 import org.slf4j.event.Level;
 
@@ -25,7 +25,7 @@ final class LogRouter implements Port {
     private final ReplySender replies;
     private final StartPhase startPhase;
     private Members announced = Members.NONE;
-    private int announcedLevel = FeatureLevel.BASE;
+    private Predecessors announcedPredecessors = Predecessors.NONE;
     private int machineVersion;
 
     LogRouter(ReplicaId replica, ReplicatedLog core, ReplicaHost host, ReplySender replies) {
@@ -67,9 +67,9 @@ final class LogRouter implements Port {
     /** Also called for the first fence, because the configuration at start is not reported as a change. */
     private void announce(Members members) {
         machineVersion = members.machineVersion();
-        if (members.featureLevel() != announcedLevel) {
-            announcedLevel = members.featureLevel();
-            host.toGroup(new GroupMessage.LevelIs(announcedLevel, members.predecessors()));
+        if (!members.predecessors().equals(announcedPredecessors)) {
+            announcedPredecessors = members.predecessors();
+            host.toGroup(new GroupMessage.Continues(announcedPredecessors));
         }
         Members bare = members.bare();
         if (!bare.equals(announced)) {

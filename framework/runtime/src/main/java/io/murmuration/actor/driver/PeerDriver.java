@@ -43,8 +43,7 @@ final class PeerDriver implements PeerPort {
 
     /** The replica runs. */
     void monitor(Recovered journal) {
-        monitor = new PeerMonitor(
-                replica.self(), journal, settings.electionTimeoutNanos(), settings.probes(), this, host.nanos());
+        monitor = new PeerMonitor(replica.self(), journal, settings.electionTimeoutNanos(), this, host.nanos());
     }
 
     HaltedReplica prepareHalt(StartingPoint point, Halt halt) {

@@ -15,7 +15,6 @@ import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.bootstrap.Bootstrap;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Members;
@@ -189,9 +188,6 @@ public final class ReplicaLifecycle {
 
     /** The group whose replay mismatch keeps this replica from leading and applying, or null. */
     private @Nullable String suspendedBy;
-
-    /** Read by callers' threads. */
-    private volatile int featureLevel = FeatureLevel.BASE;
 
     /**
      * The index of the last entry whose fold threw here although the leader had accepted it, or 0. It is not stored, so
@@ -382,8 +378,6 @@ public final class ReplicaLifecycle {
             String risk = StartMode.risk(host.settings(), update.members());
             actors().logOnce(risk, true);
             host.reportRisk(mode.grows() ? risk : null);
-        } else if (message instanceof GroupMessage.LevelIs update) {
-            featureLevel = update.level();
         } else if (message instanceof GroupMessage.LeaderKnown update && update.known()) {
             joined();
         }
@@ -430,7 +424,7 @@ public final class ReplicaLifecycle {
                 || message instanceof GroupMessage.Dismiss
                 || message instanceof GroupMessage.Supersede
                 || message instanceof GroupMessage.MembersAre
-                || message instanceof GroupMessage.LevelIs
+                || message instanceof GroupMessage.Continues
                 || message instanceof GroupMessage.LeaderKnown;
     }
 
@@ -705,7 +699,6 @@ public final class ReplicaLifecycle {
             pendingHalt = null;
             reseeds = false;
             unfoldable = 0;
-            featureLevel = FeatureLevel.BASE;
         }
         if (shuttingDown) {
             end();
@@ -769,11 +762,6 @@ public final class ReplicaLifecycle {
         return reseeds
                 ? Math.max(unfoldable, journal.metadata().results().last())
                 : Math.max(unfoldable, run().undecodableAt);
-    }
-
-    /** The feature level in the log. Thread-safe. */
-    public int featureLevel() {
-        return featureLevel;
     }
 
     /** See {@link StartMode#placed}. */

@@ -4,11 +4,9 @@ import io.murmuration.Feed;
 import io.murmuration.GroupClient;
 import io.murmuration.core.apply.entities.RowCodec;
 import io.murmuration.core.apply.feed.FeedOffset;
-import io.murmuration.core.apply.feed.FeedOrigin;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.FeedAccess;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -110,12 +108,5 @@ public record ClientFeed<E>(FeedAccess access, Class<E> type, Codec codec) imple
 
     String nameOf(int shard) {
         return shards() == 1 ? access.group() : "shard " + shard + " of " + access.group();
-    }
-
-    /** Reads the feature level that a shard has activated. */
-    public CompletableFuture<Integer> featureLevel(int shard, Duration timeout) {
-        return access.readFeed(shard, FeedOrigin.QUERY, timeout)
-                .thenApply(answer -> FeedOrigin.of(answer).featureLevel())
-                .toCompletableFuture();
     }
 }

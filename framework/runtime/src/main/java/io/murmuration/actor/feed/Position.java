@@ -4,8 +4,8 @@ import io.murmuration.core.apply.feed.FeedOffset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a target is. Targets store its text, which has one of these forms. The words in brackets need feature level 7
- * or a partitioned service, because 0.4.0 cannot read them.
+ * How far a target is. Targets store its text, which has one of these forms. A position that an earlier release has
+ * stored may lack the layout.
  *
  * <pre>
  * GENERATION OFFSET [LAYOUT [LEFT]]

@@ -9,7 +9,6 @@ import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.feed.ProjectionNotes;
 import io.murmuration.core.apply.feed.ProjectionNotes.Standing;
 import io.murmuration.core.apply.feed.ProjectionRecord;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.internal.ApplicationErrors;
 import java.util.List;
 import java.util.Objects;
@@ -53,7 +52,7 @@ final class ProjectionWorker<E> {
     private final FailureText failure;
     private Position position = Position.NONE;
 
-    /** For a {@link Position}. It is unknown while the group or this client may be rolled back to 0.4.0. */
+    /** For a {@link Position}. */
     private ShardLayout layout = ShardLayout.UNKNOWN;
 
     // The record's fields. They follow the target only once its position is known to belong to this feed.
@@ -230,9 +229,7 @@ final class ProjectionWorker<E> {
             notes = notes.withReached(ProjectionNotes.UNKNOWN);
         }
         ProjectionPlanner.Plan plan = new ProjectionPlanner(spec, shard, report(initial), found, origin).plan(presence);
-        ShardLayout own = ShardLayout.of(spec.feed().access());
-        boolean upgraded = !spec.feed().access().isRemote() && origin.featureLevel() >= FeatureLevel.LOGGED_RESULTS;
-        layout = upgraded || !own.rule().isEmpty() ? own : ShardLayout.UNKNOWN;
+        layout = ShardLayout.of(spec.feed().access());
         attempted = null;
         resets = false;
         suspect = false;

@@ -6,18 +6,18 @@ import java.util.List;
 
 /** The binary format of consecutive log entries in an archive: a version, and then the entries as in the journal. */
 public final class ArchivedEntries {
-    /** Has the kinds of entries up to feature level 7. A new kind needs a new version. */
-    private static final int VERSION = 1;
+    /** A new kind of entry needs a new version. */
+    private static final int VERSION = 2;
 
-    /** Written if an entry has the kind of feature level 8. */
-    private static final int WITH_HOLD = 2;
+    /** The same layout, with fewer kinds. */
+    private static final int OLDEST = 1;
 
     private ArchivedEntries() {}
 
     public static Blocks toBlocks(List<Entry> entries) {
         Blocks.Builder blocks = new Blocks.Builder(Long.MAX_VALUE);
         BinaryOutput out = BinaryOutput.into(blocks);
-        out.octet(EntryFormat.hasKindOfLevel8(entries) ? WITH_HOLD : VERSION);
+        out.octet(VERSION);
         EntryFormat.write(out, entries);
         return blocks.build();
     }
@@ -30,9 +30,9 @@ public final class ArchivedEntries {
     public static List<Entry> fromBlocks(Blocks blocks) {
         BinaryInput in = new BinaryInput(blocks);
         int version = in.readVersion();
-        if (version != VERSION && version != WITH_HOLD) {
+        if (version < OLDEST || version > VERSION) {
             throw MalformedException.unsupported("The entries have version " + version + ", but this build reads"
-                    + " versions up to " + WITH_HOLD + ". Use the newest release of the murmuration command.");
+                    + " versions up to " + VERSION + ". Use the newest release of the murmuration command.");
         }
         List<Entry> entries = EntryFormat.entries(in);
         in.end();

@@ -58,8 +58,8 @@ final class ClientFormats {
                         Opened.class,
                         (out, it) -> out.number(it.session()),
                         in -> new Opened(in.uuid(), in.number())),
-                client("gu", Outcomes.class, ClientFormats::write, ClientFormats::outcomes)
-                        .withNextVersionIf(message -> hasExtendedReply(message.outcomes())),
+                client("gu", 2, Outcomes.class, ClientFormats::write, ClientFormats::outcomes)
+                        .readingFrom(1),
                 client(
                         "ri",
                         ReadIndex.class,
@@ -226,17 +226,6 @@ final class ClientFormats {
 
     private static QueryRefused queryRefused(BinaryInput in) {
         return new QueryRefused(in.uuid(), in.number(), refusal(in), in.text());
-    }
-
-    /** Whether a reply is a typed rejection or aborted. Those raise the version of their message or snapshot. */
-    static boolean hasExtendedReply(List<Outcome> outcomes) {
-        for (Outcome outcome : outcomes) {
-            if (outcome.reply() instanceof Reply.Aborted
-                    || (outcome.reply() instanceof Reply.Declined declined && declined.value() != null)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     static void writeAborted(BinaryOutput out, Reply.Aborted aborted) {

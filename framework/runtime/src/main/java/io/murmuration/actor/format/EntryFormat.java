@@ -2,7 +2,6 @@ package io.murmuration.actor.format;
 
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Payload.EffectCompleted.Note;
 import io.murmuration.core.model.request.Source;
@@ -70,72 +69,6 @@ final class EntryFormat {
             entries.add(entry);
         }
         return entries;
-    }
-
-    /** Whether an entry carries a feature level. Such entries raise the version of their message or record. */
-    static boolean hasFeatureLevel(List<Entry> entries) {
-        for (Entry entry : entries) {
-            if (entry.payload() instanceof Payload.MembersSet set && ModelFormat.hasFeatureLevel(set.members())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Whether an entry has a kind of {@link FeatureLevel#MANAGED_STATE}, which raises the version again. */
-    static boolean hasManagedKind(List<Entry> entries) {
-        for (Entry entry : entries) {
-            Payload payload = entry.payload();
-            if (!(payload instanceof Payload.Proposed
-                    || payload instanceof Payload.NoOp
-                    || payload instanceof Payload.OpenSession
-                    || payload instanceof Payload.MembersSet)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Whether an entry has a kind of {@link FeatureLevel#PENDING_WORK}, which raises the version once more. */
-    static boolean hasHeldTimer(List<Entry> entries) {
-        for (Entry entry : entries) {
-            Payload payload = entry.payload() instanceof Payload.Aborted aborted ? aborted.original() : entry.payload();
-            if (payload instanceof Payload.Resume || payload instanceof Payload.Held) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Whether an entry has a kind of {@link FeatureLevel#LOGGED_RESULTS}. */
-    static boolean hasKeptWorkKind(List<Entry> entries) {
-        for (int at = 0; at < entries.size(); at++) {
-            Payload payload = entries.get(at).payload();
-            if (payload instanceof Payload.Evaluated
-                    || payload instanceof Payload.SchemaChanged
-                    || (payload instanceof Payload.EffectCompleted completed && completed.receiver() != null)
-                    || (payload instanceof Payload.Held held && held.original() instanceof Payload.EffectCompleted)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Whether an entry has a kind of {@link FeatureLevel#BOUNDED_REPLIES}. */
-    static boolean hasKindOfLevel8(List<Entry> entries) {
-        for (int at = 0; at < entries.size(); at++) {
-            Payload payload = entries.get(at).payload().unevaluated();
-            if (payload instanceof Payload.Aborted aborted) {
-                payload = aborted.original();
-            } else if (payload instanceof Payload.Held held) {
-                payload = held.original();
-            }
-            if (payload instanceof Payload.HoldReport
-                    || (payload instanceof Payload.EffectCompleted completed && completed.note() != Note.NONE)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static boolean follows(Entry before, Entry entry) {

@@ -65,7 +65,12 @@ public record Format<T>(
         writer.write(out, type.cast(value));
     }
 
-    /** Adds a version that is written only for values that need it, so that older builds read all others. */
+    /** Also reads the versions from this one on. */
+    Format<T> readingFrom(int first) {
+        return new Format<>(manifest, first, version, type, writer, reader, versionOf);
+    }
+
+    /** Adds a version for the values that have its additional field. All others keep the previous version. */
     Format<T> withNextVersionIf(Predicate<T> needed) {
         return new Format<>(
                 manifest,

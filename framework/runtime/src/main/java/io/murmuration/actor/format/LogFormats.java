@@ -44,19 +44,13 @@ final class LogFormats {
     /** {@return a format for each {@link LogRpc}} */
     static List<Format<? extends Rpc>> log() {
         return List.of(
-                new Format<>("ae", 2, 3, AppendEntries.class, LogFormats::write, LogFormats::appendEntries)
-                        .withNextVersionIf(message -> EntryFormat.hasFeatureLevel(message.entries()))
-                        .withNextVersionIf(message -> message.nonce() != Epoch.NO_NONCE)
-                        .withNextVersionIf(message -> EntryFormat.hasManagedKind(message.entries()))
-                        .withNextVersionIf(message -> EntryFormat.hasHeldTimer(message.entries()))
-                        .withNextVersionIf(message -> EntryFormat.hasKeptWorkKind(message.entries()))
-                        .withNextVersionIf(message -> EntryFormat.hasKindOfLevel8(message.entries())),
+                new Format<>("ae", 2, 9, AppendEntries.class, LogFormats::write, LogFormats::appendEntries),
                 Format.first("ep", LogRpc.EntryPiece.class, LogFormats::write, LogFormats::entryPiece),
                 Format.first("eh", LogRpc.PiecesHeld.class, LogFormats::write, LogFormats::piecesHeld),
                 Format.first(
                         "ee",
                         LogRpc.EntryEnd.class,
-                        (out, end) -> write(out, end.append(), true),
+                        (out, end) -> write(out, end.append()),
                         in -> new LogRpc.EntryEnd(appendEntries(in, true))),
                 Format.first(
                         "ar",
@@ -203,18 +197,12 @@ final class LogFormats {
     }
 
     private static void write(BinaryOutput out, AppendEntries message) {
-        write(out, message, message.nonce() != Epoch.NO_NONCE || EntryFormat.hasManagedKind(message.entries()));
-    }
-
-    private static void write(BinaryOutput out, AppendEntries message, boolean withNonce) {
         out.number(message.term());
         out.number(message.sequence());
         ModelFormat.write(out, message.previous());
         EntryFormat.write(out, message.entries());
         out.number(message.commit());
-        if (withNonce) {
-            out.fixed(message.nonce());
-        }
+        out.fixed(message.nonce());
     }
 
     private static AppendEntries appendEntries(BinaryInput in) {

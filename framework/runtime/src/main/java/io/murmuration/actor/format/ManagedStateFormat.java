@@ -15,33 +15,21 @@ final class ManagedStateFormat {
 
     private ManagedStateFormat() {}
 
-    /** Whether the state has something of {@code FeatureLevel.PENDING_WORK}, and so needs the extended format. */
-    static boolean isExtended(ManagedState state) {
-        return state.timers().stream().anyMatch(timer -> timer.hold() != null || !Keys.isValid(timer.key()))
-                || state.effects().stream()
-                        .anyMatch(effect -> effect.elapsedMillis() != Effect.UNKNOWN || !Keys.isValid(effect.key()))
-                || state.keys().stream().anyMatch(key -> key.contents() != 0);
-    }
-
-    static void write(BinaryOutput out, ManagedState state, boolean extended) {
+    static void write(BinaryOutput out, ManagedState state) {
         out.number(state.version());
         out.list(state.timers(), (to, timer) -> {
-            writeKey(to, timer.key(), extended);
+            writeKey(to, timer.key());
             to.number(timer.dueMillis());
             ModelFormat.write(to, timer.command());
-            if (extended) {
-                to.optional(timer.hold(), ManagedStateFormat::write);
-            }
+            to.optional(timer.hold(), ManagedStateFormat::write);
         });
         out.list(state.effects(), (to, effect) -> {
-            writeKey(to, effect.key(), extended);
+            writeKey(to, effect.key());
             to.uuid(effect.id());
             to.number(effect.index());
             to.number(effect.timeMillis());
             ModelFormat.write(to, effect.value());
-            if (extended) {
-                to.signed(effect.elapsedMillis());
-            }
+            to.signed(effect.elapsedMillis());
         });
         write(out, state.retention());
         out.list(state.keys(), (to, key) -> {
@@ -50,9 +38,7 @@ final class ManagedStateFormat {
             to.number(key.index());
             to.number(key.elapsedMillis());
             ClientFormats.write(to, key.reply());
-            if (extended) {
-                to.fixed(key.contents());
-            }
+            to.fixed(key.contents());
         });
         RowCounters rows = state.rows();
         if (rows != null) {
@@ -102,7 +88,7 @@ final class ManagedStateFormat {
                         partitions(in)));
     }
 
-    /** They end the snapshot's body, and only from feature level 8. */
+    /** They end the snapshot's body, if the machine has partitions. */
     private static RowCounters.OfPartitions partitions(BinaryInput in) {
         return in.remaining() == 0
                 ? RowCounters.OfPartitions.NONE
@@ -113,6 +99,7 @@ final class ManagedStateFormat {
         return Math.toIntExact(in.number());
     }
 
+    /** {@code extended} is false for version 6 of a snapshot. */
     static ManagedState read(BinaryInput in, boolean extended, boolean rows) {
         return new ManagedState(
                 Math.toIntExact(in.number()),
@@ -150,8 +137,8 @@ final class ManagedStateFormat {
     }
 
     /** UTF-8 would replace an unpaired surrogate, so an invalid key follows an empty text as its UTF-16 units. */
-    private static void writeKey(BinaryOutput out, String key, boolean extended) {
-        if (!extended || Keys.isValid(key)) {
+    private static void writeKey(BinaryOutput out, String key) {
+        if (Keys.isValid(key)) {
             out.text(key);
         } else {
             out.text("");

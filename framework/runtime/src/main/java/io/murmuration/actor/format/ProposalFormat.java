@@ -11,15 +11,12 @@ import java.util.List;
 
 /**
  * The binary format of a Gateway's commands. If any has a {@link Source.Dependency}, those follow as one more proposal,
- * with a sequence number that no command has. A leader up to 0.4.0 refuses only that one, as an unknown type, and the
- * Gateway ignores the refusal. A Gateway therefore needs neither the group's feature level nor a second attempt.
- *
- * <p>A caller stays around its command, so that such a leader refuses the command instead of folding it without one.
+ * with a sequence number that no command has. A caller stays around its command.
  */
 final class ProposalFormat {
     private static final long SOURCES = 0;
 
-    /** Such a leader prints this in its warning. */
+    /** Readers ignore it. */
     private static final String MANIFEST = "metadata, harmless in an upgrade";
 
     private ProposalFormat() {}

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** The binary formats of a replica's journal records. Each must stay readable for as long as a journal may hold it. */
 final class RecordFormats {
-    /** The first version of records with a {@link Base} in which its members have a feature level. */
+    /** Of records with a {@link Base} whose members have a feature level. One before any activation has version 3. */
     private static final int BASE_WITH_LEVEL = 4;
 
     private RecordFormats() {}
@@ -32,17 +32,12 @@ final class RecordFormats {
                         (out, cast) -> ModelFormat.write(out, cast.ballot()),
                         in -> new BallotCast(ModelFormat.ballot(in))),
                 new Format<>(
-                                "e",
-                                2,
-                                3,
-                                EntriesAppended.class,
-                                (out, appended) -> EntryFormat.write(out, appended.entries()),
-                                in -> new EntriesAppended(EntryFormat.entries(in)))
-                        .withNextVersionIf(appended -> EntryFormat.hasFeatureLevel(appended.entries()))
-                        .withNextVersionIf(appended -> EntryFormat.hasManagedKind(appended.entries()))
-                        .withNextVersionIf(appended -> EntryFormat.hasHeldTimer(appended.entries()))
-                        .withNextVersionIf(appended -> EntryFormat.hasKeptWorkKind(appended.entries()))
-                        .withNextVersionIf(appended -> EntryFormat.hasKindOfLevel8(appended.entries())),
+                        "e",
+                        2,
+                        8,
+                        EntriesAppended.class,
+                        (out, appended) -> EntryFormat.write(out, appended.entries()),
+                        in -> new EntriesAppended(EntryFormat.entries(in))),
                 new Format<>(
                                 "d",
                                 3,

@@ -21,22 +21,16 @@ import org.jspecify.annotations.Nullable;
  * output requires a new version; the golden file enforces this.
  */
 public final class SnapshotFormat {
-    /** Written while the group has activated no feature level. */
-    static final int VERSION = 3;
-
-    /** The members are followed by their feature level. */
-    static final int WITH_LEVEL = 4;
+    /** Only read. Like version 3, which has no {@link ManagedState}, but the members have a feature level. */
+    private static final int WITH_LEVEL = 4;
 
     /** A {@link SuccessorSnapshot}: its restore point, its entries, and the predecessor's snapshot of any version. */
     static final int SUCCESSOR = 5;
 
-    /**
-     * Written if the snapshot has {@link ManagedState}, which follows the state, or a reply that older builds cannot
-     * read. A flag before the members tells whether they have a feature level.
-     */
-    static final int WITH_MANAGED_STATE = 6;
+    /** Only read. {@link ManagedState} follows the state, and a flag tells whether the members have a feature level. */
+    private static final int WITH_MANAGED_STATE = 6;
 
-    /** Like version 6, and written if the managed state has something of feature level 5. */
+    /** Like version 6, with the holds of timers, the ages of effects, and keys of any text. */
     static final int WITH_PENDING_WORK = 7;
 
     /** Like version 7, and followed by the counters of rows. It is the head of a snapshot of version 8. */
@@ -45,7 +39,7 @@ public final class SnapshotFormat {
     /** Written while work is held: its kinds as bits, and then a snapshot of version 6, 7 or 9. */
     static final int WITH_HOLD = 10;
 
-    /** Like version 3, but without the leader's clock, which is taken to equal the snapshot's time. */
+    /** Only read. Like version 3, but without the leader's clock, which is taken to equal the snapshot's time. */
     private static final int WITHOUT_CLOCK = 2;
 
     private SnapshotFormat() {}
@@ -190,22 +184,14 @@ public final class SnapshotFormat {
     }
 
     private static void write(BinaryOutput out, Snapshot snapshot) {
-        boolean hasLevel = ModelFormat.hasFeatureLevel(snapshot.members());
-        boolean managed = !snapshot.managed().isEmpty()
-                || snapshot.sessions().stream().anyMatch(session -> ClientFormats.hasExtendedReply(session.outcomes()));
-        int plain = hasLevel ? WITH_LEVEL : VERSION;
-        boolean extended = ManagedStateFormat.isExtended(snapshot.managed());
-        int inHeap = extended ? WITH_PENDING_WORK : managed ? WITH_MANAGED_STATE : plain;
         if (snapshot.managed().held() != 0) {
             out.octet(WITH_HOLD);
             out.octet(snapshot.managed().held());
         }
-        out.octet(snapshot.managed().rows() == null ? inHeap : WITH_ROWS);
+        out.octet(snapshot.managed().rows() == null ? WITH_PENDING_WORK : WITH_ROWS);
         out.uuid(snapshot.group());
         ModelFormat.write(out, snapshot.last());
-        if (managed) {
-            out.flag(hasLevel);
-        }
+        out.flag(ModelFormat.hasFeatureLevel(snapshot.members()));
         ModelFormat.writeWithLevel(out, snapshot.members());
         out.signed(snapshot.timeMillis());
         out.signed(snapshot.elapsedMillis());
@@ -215,9 +201,7 @@ public final class SnapshotFormat {
         out.list(snapshot.sessions(), SnapshotFormat::write);
         out.list(snapshot.gone(), SnapshotFormat::write);
         ModelFormat.write(out, snapshot.state());
-        if (managed) {
-            ManagedStateFormat.write(out, snapshot.managed(), extended);
-        }
+        ManagedStateFormat.write(out, snapshot.managed());
     }
 
     private static void write(BinaryOutput out, Snapshot.Session session) {

@@ -15,7 +15,6 @@ import io.murmuration.data.archive.ArchiveSource.Pins;
 import io.murmuration.data.archive.ArchiveSource.Position;
 import io.murmuration.data.archive.ArchiveSource.Readiness;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -53,9 +52,7 @@ public final class GatewayArchive {
         } else if (state.schema() == null) {
             readiness = Readiness.PLAIN_STATE;
         } else {
-            readiness = state.members().featureLevel() < FeatureLevel.LOGGED_RESULTS
-                    ? Readiness.LOW_LEVEL
-                    : Readiness.NO_SCHEMA;
+            readiness = state.members().featureLevel() < FeatureLevel.FLOOR ? Readiness.LOW_LEVEL : Readiness.NO_SCHEMA;
         }
         return new Applied(state.applied(), readiness);
     }
@@ -75,13 +72,11 @@ public final class GatewayArchive {
     public void pin(Pins pins) {
         Long index = pins.indices().get(group);
         if (index != null) {
-            recorder.archiveReaches(new ArchiveReports.Report(
-                    pins.archiver(), pins.timeline(), pins.restorableMillis(), pins.age(), index == Long.MAX_VALUE));
-            String owner = Objects.requireNonNullElse(pins.archiver(), pins.timeline());
+            recorder.archiveReaches(new ArchiveReports.Report(pins.archiver(), pins.restorableMillis(), pins.age()));
             submitter
                     .port()
                     .tell(new LogMessage.PinForArchive(
-                            owner, index, pins.interval().toNanos()));
+                            pins.archiver(), index, pins.interval().toNanos()));
         }
     }
 

@@ -27,7 +27,6 @@ import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.actor.wait.WaitDriver;
 import io.murmuration.actor.watch.Subscriptions;
 import io.murmuration.core.apply.IndexedReply;
-import io.murmuration.core.apply.KeyLookup;
 import io.murmuration.core.apply.feed.FeedQuery;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.ClientSettings;
@@ -39,7 +38,6 @@ import io.murmuration.core.client.Request;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.machine.internal.RefusalCause;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -376,7 +374,7 @@ public final class GatewayDriver implements ClientDriver.Host {
             }
         } else if (remoteQueries == null || !replicaUp || known == null) {
             RemoteQueryHandler.refuse(node, toOtherGateway, wire, query, why);
-        } else if (forwardsQueries(KeyedCommand.isKeyed(query.query()))) {
+        } else if (forwardsQueries()) {
             RemoteQueryHandler.refuse(node, toOtherGateway, wire, query, NOT_CURRENT);
         } else if (!waits.serve(wire, query)) {
             Runnable running = () -> RemoteQueryHandler.reportRunning(node, toOtherGateway, wire, query);
@@ -443,13 +441,12 @@ public final class GatewayDriver implements ClientDriver.Host {
         driver.updateTimer();
     }
 
-    /** A lagging replica keeps the lookups of keys, because the other members may be too old to answer them. */
-    private boolean forwardsQueries(boolean keyLookup) {
-        return client.forwardsQueries() || (!keyLookup && lag.isBehind(activity) && !leads.get());
+    private boolean forwardsQueries() {
+        return client.forwardsQueries() || (lag.isBehind(activity) && !leads.get());
     }
 
     private boolean forwards(GatewayMessage.Read read) {
-        return forwardsQueries(read.query() instanceof KeyLookup) || waitsForLongQuery(read);
+        return forwardsQueries() || waitsForLongQuery(read);
     }
 
     /** Queries of the long one's own type stay, because they might occupy the other members too. */
@@ -498,7 +495,7 @@ public final class GatewayDriver implements ClientDriver.Host {
 
     /** Moves the pending queries, whose index this replica may apply late or never. */
     private void passOnQueries() {
-        if (!forwardsQueries(false) && activity.folds().longQuery() == null) {
+        if (!forwardsQueries() && activity.folds().longQuery() == null) {
             return;
         }
         Predicate<PendingRead> movable = read ->

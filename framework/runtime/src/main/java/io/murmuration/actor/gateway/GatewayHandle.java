@@ -2,31 +2,27 @@ package io.murmuration.actor.gateway;
 
 import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.actor.metrics.GroupRecorder;
-import io.murmuration.core.model.FeatureLevel;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 
 /**
  * Gives callers on this node access to a Gateway.
  *
  * @param stopped completed on the Gateway's thread with the reason, as a sentence, once it has stopped and failed every
  *     request that it had received. Messages still in its mailbox are never processed
- * @param featureLevel the level that this node knows to be active in the group
  * @param leads whether the replica is running and believes that it leads
  */
 public record GatewayHandle(
         GatewayPort gateway,
         CompletionStage<String> stopped,
-        IntSupplier featureLevel,
         BooleanSupplier leads,
         DeletionProgress deletion,
         GroupRecorder recorder,
         NodeMemory memory) {
 
-    /** For a node without a replica, which does not learn the feature level. */
+    /** For a node without a replica. */
     public GatewayHandle(
             GatewayPort gateway, CompletionStage<String> stopped, GroupRecorder recorder, NodeMemory memory) {
-        this(gateway, stopped, () -> FeatureLevel.BASE, () -> false, new DeletionProgress(), recorder, memory);
+        this(gateway, stopped, () -> false, new DeletionProgress(), recorder, memory);
     }
 }

@@ -94,7 +94,7 @@ record GatewayPendingWork(
 
     private CompletionStage<Void> change(Kind kind, String target, Duration timeout) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        var _ = submitter.intervene(new SystemCommand(kind, target), timeout).whenComplete((done, failure) -> {
+        var _ = submitter.submit(new SystemCommand(kind, target), timeout).whenComplete((done, failure) -> {
             if (failure == null) {
                 var ignored = catchUp.apply(CATCH_UP).whenComplete((read, late) -> result.complete(null));
             } else {

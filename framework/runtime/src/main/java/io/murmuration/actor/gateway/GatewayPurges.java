@@ -8,7 +8,6 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.core.client.Effect;
-import io.murmuration.core.client.Failure;
 import io.murmuration.core.client.PurgeCollector;
 import io.murmuration.core.client.Request;
 import io.murmuration.core.model.Encoded;
@@ -177,13 +176,7 @@ final class GatewayPurges {
 
     void failed(Effect.Fail failure) {
         Running purge = awaiting(failure.number());
-        if (purge != null && failure.failure() == Failure.UNSUPPORTED) {
-            fail(
-                    purge,
-                    new DeclinedException("A purge needs feature level 6, which group " + group
-                            + " activates once all members run 0.4.0 or later and none holds it"
-                            + " back with murmuration.feature-level-max."));
-        } else if (purge != null) {
+        if (purge != null) {
             purge.obstacle = failure.sentence();
         }
     }

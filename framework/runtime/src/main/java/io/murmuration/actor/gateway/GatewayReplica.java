@@ -350,7 +350,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     public CompletionStage<Void> deleteGroup(Duration timeout) {
         RequestSubmitter.require(
                 timeout != null && !timeout.isNegative() && !timeout.isZero(), "The timeout must be positive.");
-        return DeletionRequest.submit(handle, settings, submitter::order, submitter.callers(), timeout);
+        return DeletionRequest.submit(handle.deletion(), submitter, timeout);
     }
 
     @Override
@@ -384,7 +384,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
         }
     }
 
-    /** Finds the other voters that answer this node, within two seconds. Those before 0.5.0 never do. */
+    /** Finds the other voters that answer this node, within two seconds. */
     public CompletionStage<Set<String>> reachableVoters() {
         return askGateway(MemberProbes.Reach::new).exceptionally(stalled -> Set.of());
     }

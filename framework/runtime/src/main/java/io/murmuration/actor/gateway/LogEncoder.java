@@ -5,7 +5,7 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.apply.entities.RowCodec;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.Encodings;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.internal.CombinedKeys;
@@ -20,7 +20,7 @@ public final class LogEncoder implements CommandEncoder, ValueCodec.Source {
     record Prepared<R>(
             Codec codec,
             Class<?> type,
-            Encodings encodings,
+            Encoded encoded,
             @Nullable KeyedCommand keyed) implements Command<R> {}
 
     public LogEncoder(Codec codec) {
@@ -48,23 +48,20 @@ public final class LogEncoder implements CommandEncoder, ValueCodec.Source {
             return prepared;
         }
         Class<?> type = SealedTypes.classOf(command);
-        Encodings encodings;
+        Encoded encoded;
         try {
-            encodings = codec.encodeForLog(command);
+            encoded = codec.encodeForLog(command);
         } catch (Codec.CodecException unencodable) {
             throw new NotAppliedException.Unsupported(
                     "Command " + RequestSubmitter.name(type) + " cannot be logged: " + unencodable.getMessage());
         }
         if (key == null) {
-            return new Prepared<>(codec, type, encodings, null);
+            return new Prepared<>(codec, type, encoded, null);
         }
         try {
-            long fingerprint = codec.fingerprint(command, encodings.exact());
+            long fingerprint = codec.fingerprint(command, encoded);
             return new Prepared<>(
-                    codec,
-                    type,
-                    encodings,
-                    new KeyedCommand(CombinedKeys.spellingsOf(key), fingerprint, encodings.exact()));
+                    codec, type, encoded, new KeyedCommand(CombinedKeys.spellingsOf(key), fingerprint, encoded));
         } catch (Codec.CodecException unencodable) {
             throw new NotAppliedException.Unsupported(unencodable.getMessage() + ".");
         }

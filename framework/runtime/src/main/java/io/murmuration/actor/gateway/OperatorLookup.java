@@ -26,7 +26,7 @@ record OperatorLookup(OperatorQuery query, Codec codec, int bytesMax) implements
         if (result.reply() instanceof Reply.Replied replied) {
             return replied.value().bytes();
         }
-        throw new DeclinedException(
-                query.needs() + " " + (result.reply() instanceof Reply.Declined declined ? declined.reason() : ""));
+        throw new DeclinedException("A member cannot answer this. "
+                + (result.reply() instanceof Reply.Declined declined ? declined.reason() : ""));
     }
 }

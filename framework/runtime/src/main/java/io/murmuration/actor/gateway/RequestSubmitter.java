@@ -13,13 +13,9 @@ import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.metrics.RequestObserver;
 import io.murmuration.codec.cbor.SealedTypes;
-import io.murmuration.core.apply.IndexedReply;
 import io.murmuration.core.apply.InternalQuery;
-import io.murmuration.core.apply.KeyLookup;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.Encodings;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.Source;
@@ -34,13 +30,11 @@ import io.murmuration.machine.internal.RefusalCause;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,9 +50,6 @@ public final class RequestSubmitter {
     /** What the Gateway and its client add to a request while it is in flight. */
     private static final long TRACKING_BYTES = 128;
 
-    private static final String WHEN_ACTIVE = ", which is active once all members run 0.2.0 or later and"
-            + " none holds it back with murmuration.feature-level-max.";
-
     private final String group;
     private final GatewayPort port;
     private final RequestInbox inbox;
@@ -66,11 +57,9 @@ public final class RequestSubmitter {
     private final Set<Class<?>> commands;
     private final Codec codec;
     private final LogEncoder encoder;
-    private final SpelledKeys spelledKeys;
     private final GroupSettings settings;
     private final Executor callerExecutor;
     private volatile @Nullable String stopped;
-    private final IntSupplier featureLevel;
     private final GroupRecorder recorder;
 
     /**
@@ -96,9 +85,7 @@ public final class RequestSubmitter {
         this.encoder = new LogEncoder(codec);
         this.settings = settings;
         this.callerExecutor = callerExecutor;
-        this.featureLevel = handle.featureLevel();
         this.recorder = handle.recorder();
-        this.spelledKeys = new SpelledKeys(this, new ResultTranslator(group, codec, port));
         handle.stopped().thenAccept(this::onStop);
     }
 
@@ -139,33 +126,11 @@ public final class RequestSubmitter {
         } catch (NotAppliedException.Unsupported unencodable) {
             return refuseCommand(unencodable);
         }
+        if (prepared.encoded().size() > settings.commandBytesMax()) {
+            return tooLarge(prepared.encoded());
+        }
         KeyedCommand keyed = prepared.keyed();
-        if (keyed != null) {
-            if (keyed.command().size() > settings.commandBytesMax()) {
-                return tooLarge(keyed.command());
-            }
-            return keyed.spellings().size() == 1
-                    ? proposeKeyed(source, type, keyed, now, now + nanos)
-                    : spelledKeys.ask(source, type, keyed, featureLevel.getAsInt(), now, now + nanos);
-        }
-        Encodings encodings = prepared.encodings();
-        // Choose the encoding before sending: a second attempt in another encoding would overtake later commands.
-        Encoded base = encodings.base();
-        if (featureLevel.getAsInt() >= FeatureLevel.TAGGED_ENCODING) {
-            return propose(source, type, encodings.exact(), now, now + nanos);
-        }
-        if (base != null) {
-            return propose(source, type, base, now, now + nanos);
-        }
-        return explained(
-                propose(source, type, encodings.exact(), now, now + nanos),
-                " This value also needs feature level 1" + WHEN_ACTIVE + " Without it: " + encodings.whyNoBase());
-    }
-
-    /** Reads the keys of this node's replica, or of another node's. */
-    CompletionStage<IndexedReply> lookUp(KeyedCommand keyed, long askedAt, long deadline) {
-        Call call = new Call(askedAt, deadline, new PendingResult());
-        return tell(requestFor(new KeyLookup(keyed), featureLevel.getAsInt() != FeatureLevel.BASE, call));
+        return send(source, type, keyed == null ? prepared.encoded() : keyed.wrapped(), now, now + nanos);
     }
 
     GatewayMessage.Asked requestFor(InternalQuery query, boolean hasReplica, Call call) {
@@ -180,50 +145,10 @@ public final class RequestSubmitter {
                 : new GatewayMessage.Query(query.encoded(), true, call.askedAt(), call.deadline(), call.outcome());
     }
 
-    <R> CompletionStage<R> proposeKeyed(
-            @Nullable Source source, Class<?> type, KeyedCommand keyed, long askedAt, long deadline) {
-        boolean active = featureLevel.getAsInt() >= FeatureLevel.MANAGED_STATE;
-        CompletionStage<R> sent = send(source, type, keyed.wrapped(), askedAt, deadline);
-        return active ? sent : explained(sent, " An idempotency key also needs feature level 3" + WHEN_ACTIVE);
-    }
-
     CompletionStage<Void> submit(SystemCommand intervention, Duration timeout) {
         long now = port.nanos();
         return tell(
                 new GatewayMessage.Ask(intervention.encoded(), now, now + nanos(timeout), new PendingResult(), true));
-    }
-
-    CompletionStage<Void> intervene(SystemCommand intervention, Duration timeout) {
-        String needs = intervention.kind() == SystemCommand.Kind.REBUILD_INDEX
-                ? " Rebuilding an index needs feature level 7, which is active once all members run 0.5.0"
-                : " Retrying or discarding needs feature level 5, which is active once all members run 0.3.0";
-        return explained(
-                submit(intervention, timeout),
-                needs + " or later and none holds it back with murmuration.feature-level-max.");
-    }
-
-    /** Appends a hint if the leader refuses the command as unsupported. */
-    private static <R> CompletionStage<R> explained(CompletionStage<R> sent, String hint) {
-        // Not exceptionallyCompose, which would wrap each failure in a CompletionException.
-        CompletableFuture<R> result = new CompletableFuture<>();
-        sent.whenComplete((reply, failure) -> {
-            if (failure == null) {
-                result.complete(reply);
-            } else if (failure instanceof NotAppliedException.Unsupported) {
-                result.completeExceptionally(new NotAppliedException.Unsupported(failure.getMessage() + hint));
-            } else {
-                result.completeExceptionally(failure);
-            }
-        });
-        return result;
-    }
-
-    private <R> CompletionStage<R> propose(
-            @Nullable Source source, Class<?> type, Encoded command, long askedAt, long deadline) {
-        if (command.size() > settings.commandBytesMax()) {
-            return tooLarge(command);
-        }
-        return send(source, type, command, askedAt, deadline);
     }
 
     private <R> CompletionStage<R> send(
@@ -308,9 +233,7 @@ public final class RequestSubmitter {
     private Encoded encode(Query<?> query) {
         Encoded encoded;
         try {
-            // A member of an older build refuses a marked query, where it would misread an unmarked one with tags.
-            Encodings encodings = codec.encodeForLog(query);
-            encoded = Objects.requireNonNullElse(encodings.base(), encodings.exact());
+            encoded = codec.encodeForLog(query);
         } catch (Codec.CodecException unencodable) {
             throw new NotAppliedException.Unsupported(
                     "Query " + name(query.getClass()) + " cannot be encoded: " + unencodable.getMessage());

@@ -22,7 +22,6 @@ import io.murmuration.actor.replica.RedundancyReports;
 import io.murmuration.actor.transport.InboundRoutes;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.persistence.MurmurationStorage;
 import java.time.Duration;
@@ -71,10 +70,7 @@ public final class GroupActor implements ReplicaLifecycle.Host {
                 given.mayBootstrap(),
                 given.bootstrapsOnce(),
                 new GroupDriver.Settings(
-                        context.group().name(),
-                        given.electionTimeout().toNanos(),
-                        given.featureLevelMax() >= FeatureLevel.LINEAGE,
-                        given.keptHistories()));
+                        context.group().name(), given.electionTimeout().toNanos(), given.keptHistories()));
         this.mismatches = NodeReplayMismatches.of(
                 context.actor().getSystem(), context.group().machine());
         this.lifecycle = new ReplicaLifecycle(mode, this);
@@ -111,7 +107,6 @@ public final class GroupActor implements ReplicaLifecycle.Host {
             started.complete(new GatewayHandle(
                     new ActorPort(gateway),
                     gatewayStopped,
-                    supervisor.lifecycle::featureLevel,
                     leads::get,
                     deletion,
                     recorder,

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,9 +11,6 @@ import org.jspecify.annotations.Nullable;
  * clock nor another archiver hides one that has stopped. Thread-safe.
  */
 public final class ArchiveReports {
-    /** Stands for the archivers of 0.5.0, which send only their timeline. */
-    static final String UNNAMED = "unnamed";
-
     /** An archiver that has been silent for this long is forgotten when another one reports. */
     static final Duration MEMORY = Duration.ofDays(1);
 
@@ -24,17 +20,10 @@ public final class ArchiveReports {
     /**
      * One report.
      *
-     * @param archiver null from 0.5.0
      * @param restorableMillis by the archiver's clock, or 0 if it vouches for no time
-     * @param age how long ago that time was; null from 0.5.0
-     * @param released whether it needs none of the log
+     * @param age how long ago that time was
      */
-    public record Report(
-            @Nullable String archiver,
-            String timeline,
-            long restorableMillis,
-            @Nullable Duration age,
-            boolean released) {}
+    public record Report(String archiver, long restorableMillis, Duration age) {}
 
     /**
      * The values of the metrics.
@@ -44,36 +33,22 @@ public final class ArchiveReports {
      */
     record Sample(long restorableMillis, Map<String, Double> ageSeconds) {}
 
-    private record Heard(Report report, Duration age, long atNanos) {
+    private record Heard(Report report, long atNanos) {
         Duration ageAt(long nanos) {
-            return age.plusNanos(nanos - atNanos);
+            return report.age().plusNanos(nanos - atNanos);
         }
     }
 
     /** In the order in which they were heard. */
     private final Map<String, Heard> heard = new LinkedHashMap<>();
 
-    synchronized void add(Report report, long nanos, long millis) {
-        String key = Objects.requireNonNullElse(report.archiver(), report.timeline());
-        Heard last = heard.remove(key);
-        Duration age = report.age();
-        if (age == null) {
-            age = last != null && last.report().restorableMillis() == report.restorableMillis()
-                    ? last.ageAt(nanos)
-                    : Duration.ofMillis(Math.max(0, millis - report.restorableMillis()));
-        }
-        heard.values()
-                .removeIf(other -> nanos - other.atNanos() > MEMORY.toNanos() || succeeds(report, other.report()));
+    synchronized void add(Report report, long nanos) {
+        heard.remove(report.archiver());
+        heard.values().removeIf(other -> nanos - other.atNanos() > MEMORY.toNanos());
         if (heard.size() == ARCHIVERS_MAX) {
             heard.remove(heard.keySet().iterator().next());
         }
-        heard.put(key, new Heard(report, age, nanos));
-    }
-
-    /** An archiver of 0.5.0 gets another key with its next timeline, and when it is upgraded. */
-    private static boolean succeeds(Report report, Report earlier) {
-        return earlier.archiver() == null
-                && (earlier.released() || earlier.timeline().equals(report.timeline()));
+        heard.put(report.archiver(), new Heard(report, nanos));
     }
 
     /** Null unless an archiver has reported. */
@@ -84,10 +59,7 @@ public final class ArchiveReports {
             long reported = each.report().restorableMillis();
             long age = each.ageAt(nanos).toMillis();
             reached = Math.min(reached, reported <= millis - age + CLOCK_SLACK_MILLIS ? reported : millis - age);
-            ages.merge(
-                    Objects.requireNonNullElse(each.report().archiver(), UNNAMED),
-                    reported == 0 ? Double.POSITIVE_INFINITY : age / 1e3,
-                    Math::max);
+            ages.put(each.report().archiver(), reported == 0 ? Double.POSITIVE_INFINITY : age / 1e3);
         }
         return heard.isEmpty() ? null : new Sample(Math.max(0, reached), ages);
     }

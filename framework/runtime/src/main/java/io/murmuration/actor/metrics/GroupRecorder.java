@@ -172,7 +172,7 @@ public final class GroupRecorder {
 
     /** Takes what an archiver says that it can restore. Any thread may call this. */
     public void archiveReaches(ArchiveReports.Report report) {
-        archives.add(report, System.nanoTime(), System.currentTimeMillis());
+        archives.add(report, System.nanoTime());
     }
 
     /** Null unless an archiver has reported to this replica. */

@@ -1,7 +1,6 @@
 package io.murmuration.actor.replica;
 
 import io.murmuration.actor.MachineActivity;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import java.time.Duration;
 import java.util.List;
@@ -87,11 +86,9 @@ public final class OccupiedLeaders implements Extension {
             occupied.remove(group, this);
         }
 
-        /** Below the level, voters do not announce whether they are fit. */
         private boolean isDue(Members members) {
             List<String> voters = members.votingNodes().stream().sorted().toList();
-            return members.featureLevel() >= FeatureLevel.BOUNDED_REPLIES
-                    && voters.size() >= VOTERS_MIN
+            return voters.size() >= VOTERS_MIN
                     && hasReadFor(ENDLESS_TIMEOUTS + STAGGER_TIMEOUTS * voters.indexOf(node));
         }
 

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutNanos the election timeout T
  */
 record ManagedExplainer(ManagedView view, LogView log, String leader, long term, long timeoutNanos) {
-    /** How many T a leader gets to activate a feature level, and to catch up with timers and effects. */
+    /** How many T a leader gets to catch up with timers and effects. */
     static final long GRACE_TIMEOUTS = 10;
 
     private static final int TEXT_CHARS_MAX = 500;
@@ -120,13 +120,8 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         } else if (view.clocks().aheadMillis() > LogTime.AHEAD_MILLIS_REPORTED) {
             findings.add(new Finding(Kind.CLOCK_WAS_AHEAD, null, clockWasAhead()));
         }
-        if (log.members().featureLevel() < FeatureLevel.MANAGED_STATE) {
-            boolean lasts =
-                    hasSettled() || (leading != null && !leading.holdingBack().isEmpty());
-            if (lasts && !waitingForLevel().isEmpty()) {
-                findings.add(new Finding(Kind.UPGRADE_PENDING, null, level()));
-            }
-            return findings;
+        if (log.members().featureLevel() < FeatureLevel.FLOOR) {
+            return findings; // No work begins before the activation, which the Explainer reports.
         }
         ManagedView.Failing failing = view.delivering().longest();
         if (failing != null) {
@@ -173,38 +168,6 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
 
     private boolean isLong(long millis) {
         return TimeUnit.MILLISECONDS.toNanos(millis) >= GRACE_TIMEOUTS * timeoutNanos;
-    }
-
-    private List<String> waitingForLevel() {
-        List<String> waiting = new ArrayList<>();
-        if (view.timers() > 0) {
-            waiting.add(String.format(Locale.ROOT, "timers do not fire (%,d pending)", view.timers()));
-        }
-        if (view.effects() > 0) {
-            waiting.add(String.format(Locale.ROOT, "effects are not delivered (%,d pending)", view.effects()));
-        }
-        if (view.rejectsOnException()) {
-            waiting.add("a fold that throws stops the replicas despite rejectingOnException()");
-        }
-        return waiting;
-    }
-
-    private String level() {
-        LogView.Leading leading = log.leading();
-        String remedy;
-        if (leading == null) {
-            remedy = "Run explain on the leader, " + leader + ", to see which members hold it back. If it names none,"
-                    + " upgrade that node.";
-        } else if (!leading.holdingBack().isEmpty()) {
-            remedy = "It is held back by " + String.join(", ", leading.holdingBack()) + ". Start or upgrade those"
-                    + " nodes, and check their murmuration.feature-level-max.";
-        } else if (leading.change() != null) {
-            remedy = "It cannot be activated during the membership change.";
-        } else {
-            remedy = "Raise murmuration.feature-level-max on this node, " + leader + ", and on any other that sets it.";
-        }
-        return "Until the group activates feature level " + FeatureLevel.MANAGED_STATE + ", "
-                + String.join(", and ", waitingForLevel()) + ". " + remedy;
     }
 
     private String failing(ManagedView.Failing effect) {
@@ -294,9 +257,7 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                             limit.partition().substring(0, limit.partition().length() - 1)) + ".";
         }
         String remedy = limit.followsDisk()
-                ? "Set murmuration.entities.storage = disk on all members, and let them activate feature level "
-                        + FeatureLevel.CHECKED_REPLAY
-                        + ". If they have, raise murmuration.entities.key-bytes-max on all of them"
+                ? "Set murmuration.entities.storage = disk on all members. If they have that, raise murmuration.entities.key-bytes-max on all of them"
                 : "Raise the size in retainingKeys";
         if (limit.lowered()) {
             remedy = "The leader has lowered the limit for lack of memory. Raise the heap (and"

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 
 /** Selects how values are written. Serializers read it from their provider's attributes. */
 public enum WriteMode {
-    /** Jackson's defaults, without tags. Needs no feature level. */
+    /** Jackson's defaults, without tags. */
     BASE,
     /** With {@link CborTags}. */
     TAGGED,

@@ -158,19 +158,19 @@ public interface ArchiveSource {
     /**
      * What an archiver has stored.
      *
-     * @param archiver stays the same across its timelines and restarts; null from 0.5.0
+     * @param archiver stays the same across its timelines and restarts
      * @param indices by group, the index after which it needs the log, or {@link Long#MAX_VALUE} if it needs nothing
      * @param interval how soon it will call again
      * @param restorableMillis the newest time that the archive can restore, or 0
-     * @param age how long ago that time was, by a monotonic clock; null from 0.5.0
+     * @param age how long ago that time was, by a monotonic clock
      */
     record Pins(
-            @Nullable String archiver,
+            String archiver,
             String timeline,
             Map<String, Long> indices,
             Duration interval,
             long restorableMillis,
-            @Nullable Duration age) {
+            Duration age) {
         /** Each archiver's id matches this. */
         public static final String ARCHIVER = "[0-9a-f]{8}";
 

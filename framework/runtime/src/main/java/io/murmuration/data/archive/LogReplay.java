@@ -16,6 +16,7 @@ import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Fork;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -208,18 +209,12 @@ public final class LogReplay implements Closeable {
         writeSnapshot(last, Set.of(), out);
     }
 
-    /**
-     * The same for a backup that also holds these kinds of work. The state's level must store a hold, unless there are
-     * none.
-     */
+    /** The same for a backup that also holds these kinds of work. */
     public void writeSnapshot(EntryId last, Set<HeldWork> hold, OutputStream out) throws IOException {
-        if (!hold.isEmpty() && !state.rules().storesHold()) {
-            throw new IllegalArgumentException("Feature level " + state.rules().level() + " cannot store a hold.");
-        }
         RowTable table = Objects.requireNonNull(state.table());
         Snapshot head = new Image<>(
                         last,
-                        forked(state.members()),
+                        atFloor(forked(state.members())),
                         state.time(),
                         0,
                         0,
@@ -234,6 +229,11 @@ public final class LogReplay implements Closeable {
                 out.write(writer.next(Blocks.BLOCK_BYTES));
             }
         }
+    }
+
+    /** A log with results is at most one level below the floor, whose activation changes nothing in its state. */
+    private static Members atFloor(Members members) {
+        return members.withFeatureLevel(Math.max(members.featureLevel(), FeatureLevel.FLOOR));
     }
 
     /** The backup's own index does not tell where it has left the log. */

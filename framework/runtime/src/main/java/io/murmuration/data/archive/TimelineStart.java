@@ -74,8 +74,7 @@ final class TimelineStart {
                 "it has a plain state instead of entities. Its log holds commands without their results, so a restore"
                         + " would need the folds of every past release. Schedule murmuration backup without --follow.";
             case LOW_LEVEL ->
-                "it logs the results of commands only from feature level 7 on. That is active once all members run"
-                        + " 0.5.0 or later and none holds it back with murmuration.feature-level-max.";
+                "its leader has not activated the feature level yet. Run murmuration explain to see what it waits for.";
             case NO_SCHEMA ->
                 "its leader has not stored the schema yet, which precedes the first logged result. Run murmuration"
                         + " explain to see what it waits for.";

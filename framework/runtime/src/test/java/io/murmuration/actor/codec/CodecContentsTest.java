@@ -42,14 +42,13 @@ class CodecContentsTest {
     }
 
     private static long first(String to, int cents, Fee... fees) {
-        return FIRST.contents(
-                FIRST.encodeForLog(new Pay(to, cents, List.of(fees))).exact());
+        return FIRST.contents(FIRST.encodeForLog(new Pay(to, cents, List.of(fees))));
     }
 
     private static long later(Optional<String> note, String cents) {
         Transfer transfer =
                 new Transfer(note, List.of(new Charge(0.5, 7)), new BigDecimal(cents), "ann", OptionalInt.empty());
-        return LATER.contents(LATER.encodeForLog(transfer).exact());
+        return LATER.contents(LATER.encodeForLog(transfer));
     }
 
     @Test

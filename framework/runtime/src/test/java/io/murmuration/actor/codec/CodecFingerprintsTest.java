@@ -6,7 +6,6 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.murmuration.codec.Releases;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.Encodings;
 import io.murmuration.machine.Command;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -104,11 +103,8 @@ class CodecFingerprintsTest {
     }
 
     private static long fingerprint(Change command) {
-        Encodings encodings = codec.encodeForLog(command);
-        long fingerprint = codec.fingerprint(command, encodings.exact());
-        if (encodings.base() != null) {
-            assertThat(codec.fingerprint(command, encodings.base())).isEqualTo(fingerprint);
-        }
+        long fingerprint = codec.fingerprint(command, codec.encodeForLog(command));
+        assertThat(codec.fingerprint(command, codec.encode(command))).isEqualTo(fingerprint);
         return fingerprint;
     }
 

@@ -45,7 +45,7 @@ final class GatewayNetwork {
 
     /** Links, each as its sender and its receiver. */
     final Set<List<String>> cut = new HashSet<>();
-    /** The nodes that ignore route probes, as 0.3.0 does. */
+    /** The nodes that ignore route probes. */
     final Set<String> old = new HashSet<>();
 
     final List<Sent> sent = new ArrayList<>();

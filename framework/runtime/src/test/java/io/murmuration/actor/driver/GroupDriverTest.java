@@ -34,8 +34,7 @@ final class GroupDriverTest {
     private GroupDriver running() {
         Recovered journal = new Recovered(SELF.incarnation(), GROUP, Ballot.NONE, EntryId.NONE, IN_LOG, List.of());
         Bootstrap core = new Bootstrap("n1", List.of("n1"), false, SELF.incarnation(), new UUID(0, 8), new UUID(0, 9));
-        GroupDriver started =
-                new GroupDriver(new GroupDriver.Settings("g", 1_000, true, List.of()), core, journal, host());
+        GroupDriver started = new GroupDriver(new GroupDriver.Settings("g", 1_000, List.of()), core, journal, host());
         started.start();
         started.startFrom(StartingPoint.of(journal, EntryId.NONE, Members.NONE), null);
         started.receive(new GroupMessage.MembersAre(IN_LOG));

@@ -45,7 +45,7 @@ class ReplicaLifecycleTest {
         return switch (method.getName()) {
             case "settings" ->
                 new ReplicaLifecycle.Settings(
-                        "n1", List.of("n1"), false, false, new GroupDriver.Settings("g", 1_000_000, true, List.of()));
+                        "n1", List.of("n1"), false, false, new GroupDriver.Settings("g", 1_000_000, List.of()));
             case "recover" -> recording(ReplicaLifecycle.Actors.class);
             case "mismatches" -> new ReplayMismatches();
             case "nanos" -> 0L;

@@ -11,7 +11,7 @@ class StartModeTest {
 
     private static ReplicaLifecycle.Settings settings(String node, String found) {
         return new ReplicaLifecycle.Settings(
-                node, List.of("n1"), !found.equals("never"), false, new GroupDriver.Settings("g", 1, true, List.of()));
+                node, List.of("n1"), !found.equals("never"), false, new GroupDriver.Settings("g", 1, List.of()));
     }
 
     @Test

@@ -626,13 +626,16 @@ final class ProjectionRulesTest {
     }
 
     /** Fills shard 0 of two on a node, imports three shards, and continues with the added one. */
-    private void addShardAfterRehearsalOn(String node) {
+    private void addShardAfterRehearsal(boolean storesLayout) {
         shard.shards = 2;
-        shard.start(node, STATE, true, target);
+        shard.start("n1", STATE, true, target);
         publish("X");
+        if (!storesLayout) {
+            target.position = "0 " + shard.feed.end();
+        }
         ScriptedShard first = ScriptedShard.imported("a");
         first.shards = 3;
-        first.start(node, STATE, true, target);
+        first.start("n1", STATE, true, target);
         ScriptedShard added = ScriptedShard.imported("c");
         added.shards = 3;
         added.number = 2;
@@ -645,7 +648,7 @@ final class ProjectionRulesTest {
 
     @Test
     void anAddedShardWritesNothingBesideTheDataOfFewerShards() {
-        addShardAfterRehearsalOn("n1");
+        addShardAfterRehearsal(true);
         assertStopped("");
         assertThat(shard.record().failure()).contains("new name");
 
@@ -694,7 +697,7 @@ final class ProjectionRulesTest {
 
     @Test
     void anAddedShardWaitsForTheFirstIfPositionsLackTheNumberOfShards() {
-        addShardAfterRehearsalOn("client");
+        addShardAfterRehearsal(false);
         assertThat(target.letters).isEmpty();
         assertThat(shard.record().failure()).isEmpty();
         shard.firstShard.run(TICKS);
@@ -710,9 +713,9 @@ final class ProjectionRulesTest {
 
     @Test
     void aRemovedShardIsNoticedIfPositionsLackTheNumberOfShards() {
-        shard = new ScriptedShard(FeatureLevel.CHECKED_REPLAY);
         shard.shards = 2;
         begin(STATE, "X");
+        target.position = "0 " + shard.feed.end();
         target.otherShards = Map.of(1, target);
         runOn(ScriptedShard.imported("a"));
         assertStopped("X");
@@ -753,22 +756,20 @@ final class ProjectionRulesTest {
     }
 
     @Test
-    void aRemoteClientKeepsTheReleasedFormOfPositions() {
+    void aRemoteClientStoresTheLayoutToo() {
         shard.start("client", START, true, target);
         publish("a");
-        assertThat(target.position).isEqualTo("0 " + shard.feed.end());
-        shard.crash();
-        begin(START, "b");
         assertThat(target.position).isEqualTo("0 " + shard.feed.end() + " 1");
     }
 
     @Test
-    void positionsKeepTheirReleasedFormWhileARollbackIsPossible() {
-        shard = new ScriptedShard(FeatureLevel.CHECKED_REPLAY);
+    void aStoredPositionWithoutALayoutIsContinuedAndGainsOne() {
         begin(START, "a");
-        undo("X");
-        resume(false);
-        assertThat(target.position).isEqualTo("0 " + shard.feed.end());
+        shard.crash();
+        target.position = "0 " + shard.feed.end();
+        begin(START, "b");
+        assertCurrent("ab");
+        assertThat(target.position).isEqualTo("0 " + shard.feed.end() + " 1");
     }
 
     @Test

@@ -93,7 +93,7 @@ class SnapshotFormatTest {
         new CodecGoldens("snapshot", new Goldens()).check(samples(), Object::getClass);
     }
 
-    /** A sample of each version and feature: the golden files and the fuzz test start from these. */
+    /** The contents of the golden files, of every version and feature. */
     private static Map<String, Snapshot> samples() {
         Map<String, Snapshot> samples = new LinkedHashMap<>();
         samples.put("Snapshot with all that there can be", FULL);
@@ -328,9 +328,7 @@ class SnapshotFormatTest {
     @Test
     void corruptBytesAreReadOrRefusedWithoutAllocatingMuch() {
         Fuzz fuzz = new Fuzz();
-        List<byte[]> valid = samples().values().stream()
-                .map(sample -> SnapshotFormat.toBlocks(sample, MAX).joined())
-                .toList();
+        List<byte[]> valid = new CodecGoldens("snapshot", new Goldens()).allBytes();
         for (int i = 0; i < 15_000; i++) {
             byte[] bytes = fuzz.damage(fuzz.oneOf(valid));
             int cut = fuzz.random().nextInt(bytes.length);

@@ -130,9 +130,9 @@ class WireSerializerTest {
     void aHugeOrNegativeLengthIsRefusedBeforeAnythingIsAllocated() {
         Wire probe = WireSamples.wires().get("AppendEntries as a probe");
         byte[] bytes = serializer.toBinary(probe);
-        // The last two bytes are the entry count and the commit index.
+        // It ends with the entry count, the commit index and the nonce.
         for (long count : new long[] {3, Integer.MAX_VALUE, Long.MAX_VALUE, -1, Long.MIN_VALUE}) {
-            ByteBuffer forged = ByteBuffer.allocate(bytes.length + 16).put(bytes, 0, bytes.length - 2);
+            ByteBuffer forged = ByteBuffer.allocate(bytes.length + 16).put(bytes, 0, bytes.length - 2 - Long.BYTES);
             BinaryOutput.into(forged).number(count);
             forged.put((byte) 0).flip();
 
@@ -179,7 +179,7 @@ class WireSerializerTest {
     @Test
     void anUnknownKindOfPayloadReplyOrRefusalIsRefused() {
         byte[] entry = serializer.toBinary(append(List.of(new Entry(new EntryId(1, 1), 0, new Payload.NoOp()))));
-        entry[entry.length - 2] = 99;
+        entry[entry.length - 2 - Long.BYTES] = 99;
         Wire forgotten = new Wire(
                 null,
                 WireSamples.N1,

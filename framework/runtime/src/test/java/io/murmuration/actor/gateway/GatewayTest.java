@@ -650,15 +650,15 @@ class GatewayTest {
 
         assertThat(submitter.ask(new Add(1), Duration.ofMinutes(1))).isCompletedExceptionally();
         SystemCommand discard = new SystemCommand(SystemCommand.Kind.DISCARD_TIMER, "t".repeat(800));
-        CompletionStage<Void> first = submitter.intervene(discard, Duration.ofMinutes(1));
+        CompletionStage<Void> first = submitter.submit(discard, Duration.ofMinutes(1));
         assertThat(first).isNotDone();
-        assertThat(submitter.intervene(discard, Duration.ofMinutes(1))).isCompletedExceptionally();
+        assertThat(submitter.submit(discard, Duration.ofMinutes(1))).isCompletedExceptionally();
         Propose sent = full.next("n2", Propose.class);
         assertThat(sent.session()).isEqualTo(40);
 
         full.reply(sent, 2, Reply.Replied.VOID);
         assertThat(first).succeedsWithin(Duration.ofSeconds(30));
-        assertThat(submitter.intervene(discard, Duration.ofMinutes(1))).isNotDone();
+        assertThat(submitter.submit(discard, Duration.ofMinutes(1))).isNotDone();
     }
 
     @Test

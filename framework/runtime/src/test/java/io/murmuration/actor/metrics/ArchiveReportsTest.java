@@ -22,11 +22,7 @@ class ArchiveReportsTest {
     }
 
     private void report(String archiver, long restorable, long age) {
-        reports.add(new Report(archiver, "t", restorable, Duration.ofMillis(age), false), nanos, millis);
-    }
-
-    private void reportAsReleased(String timeline, long restorable, boolean released) {
-        reports.add(new Report(null, timeline, restorable, null, released), nanos, millis);
+        reports.add(new Report(archiver, restorable, Duration.ofMillis(age)), nanos);
     }
 
     private Sample sample() {
@@ -51,12 +47,10 @@ class ArchiveReportsTest {
     void aTimeInTheFutureAgesLikeAnyOther() {
         long future = millis + 100 * HOUR;
         report("a", future, 0);
-        reportAsReleased("u", future, false);
         pass(HOUR);
         report("a", future, HOUR);
-        reportAsReleased("u", future, false);
 
-        assertThat(sample()).isEqualTo(new Sample(millis - HOUR, Map.of("a", 3_600.0, "unnamed", 3_600.0)));
+        assertThat(sample()).isEqualTo(new Sample(millis - HOUR, Map.of("a", 3_600.0)));
     }
 
     @Test
@@ -74,22 +68,5 @@ class ArchiveReportsTest {
         report("a", 0, 0);
 
         assertThat(sample()).isEqualTo(new Sample(0, Map.of("a", Double.POSITIVE_INFINITY)));
-    }
-
-    @Test
-    void archiversOfAnEarlierReleaseAreToldApartAndLeaveNothingBehind() {
-        reportAsReleased("old", millis, false);
-        pass(HOUR);
-        reportAsReleased("other", millis, false);
-        assertThat(sample().restorableMillis()).isEqualTo(millis - HOUR);
-
-        reportAsReleased("old", millis - HOUR, true);
-        reportAsReleased("t", millis, false);
-        assertThat(sample()).isEqualTo(new Sample(millis, Map.of("unnamed", 0.0)));
-
-        pass(HOUR);
-        reportAsReleased("other", millis, false);
-        report("upgraded", millis, 0);
-        assertThat(sample().restorableMillis()).isEqualTo(millis);
     }
 }

@@ -91,6 +91,13 @@ final class ElectionActorTest {
         }
     }
 
+    private void expectWithClock(String node, ElectionRpc expected) {
+        Wire received = elections.get(node).receiveMessage();
+        long clock = ((ElectionRpc) received.body()).clockMillis();
+        assertThat(clock).isPositive();
+        assertThat(received).isEqualTo(wire(N1, expected.withClock(clock)));
+    }
+
     @Test
     void fencesTheLogFirstAndDropsMessagesBeforeItIsWired() {
         ActorRef<ElectionMessage> election = spawned(Duration.ofSeconds(10), new Ballot(4, N2));
@@ -114,7 +121,7 @@ final class ElectionActorTest {
         elections.get("n2").expectNoMessage(Duration.ofMillis(50));
         written(election, new Ballot(1, N2));
 
-        elections.get("n2").expectMessage(wire(N1, new ElectionRpc.VoteReply(1, true)));
+        expectWithClock("n2", new ElectionRpc.VoteReply(1, true));
     }
 
     @Test
@@ -145,7 +152,7 @@ final class ElectionActorTest {
 
         log.expectMessage(new LogMessage.Lead(1));
         gateway.expectMessage(new GatewayMessage.LeaderIs(1, "n1"));
-        elections.get("n3").expectMessage(wire(N1, new ElectionRpc.Heartbeat(1, 1)));
+        expectWithClock("n3", new ElectionRpc.Heartbeat(1, 1));
         log.expectMessage(new LogMessage.HealthProbe());
         machine.expectMessage(new MachineMessage.HealthProbe());
         assertThat(status(election)).isEqualTo(new Told(Role.LEADER, 1, "n1", null));
@@ -154,7 +161,7 @@ final class ElectionActorTest {
         election.tell(new ElectionMessage.MachineHealth(0));
         election.tell(new ElectionMessage.ConfirmRead("n2", GATEWAY_ID, 9, 4, 1));
         election.tell(wire(N3, new ElectionRpc.HeartbeatReply(1, 1, EntryId.NONE, 0, true, 0)));
-        elections.get("n3").expectMessage(wire(N1, new ElectionRpc.Heartbeat(1, 2)));
+        expectWithClock("n3", new ElectionRpc.Heartbeat(1, 2));
         election.tell(wire(N3, new ElectionRpc.HeartbeatReply(1, 2, EntryId.NONE, 0, true, 0)));
         gateways.get("n2").expectMessage(wire(N1, new ClientRpc.ReadReady(GATEWAY_ID, 9, 4)));
 
@@ -202,7 +209,7 @@ final class ElectionActorTest {
 
         log.expectMessage(new LogMessage.Follow(2, "n3"));
         gateway.expectMessage(new GatewayMessage.LeaderIs(2, "n3"));
-        elections.get("n3").expectMessage(wire(N1, new ElectionRpc.HeartbeatReply(2, 5, EntryId.NONE, 0, true, 0)));
+        expectWithClock("n3", new ElectionRpc.HeartbeatReply(2, 5, EntryId.NONE, 0, true, 0));
         assertThat(status(election)).isEqualTo(new Told(Role.FOLLOWER, 2, "n3", null));
     }
 

@@ -70,7 +70,7 @@ class LogActorTest {
     private final TestProbe<LogMessage> otherLog = KIT.createTestProbe(LogMessage.class);
     private final TestProbe<GatewayMessage> askersGateway = KIT.createTestProbe(GatewayMessage.class);
     private final ActorRef<LogMessage> log = KIT.spawn(LogActor.create(
-            context(otherLog.ref(), askersGateway.ref(), Duration.ofMillis(200)),
+            context(otherLog.ref(), askersGateway.ref(), Duration.ofMillis(200), MEMBERS),
             new LinkWindows(),
             new LogDiskBudget(Long.MAX_VALUE),
             new DiskSpace(0),
@@ -90,7 +90,10 @@ class LogActorTest {
     }
 
     private static ReplicaContext context(
-            ActorRef<LogMessage> otherLog, ActorRef<GatewayMessage> askersGateway, Duration electionTimeout) {
+            ActorRef<LogMessage> otherLog,
+            ActorRef<GatewayMessage> askersGateway,
+            Duration electionTimeout,
+            Members members) {
         GroupSettings settings = new GroupSettings(
                 "n1",
                 List.of("n1", "n2"),
@@ -115,7 +118,7 @@ class LogActorTest {
                 false,
                 List.of());
         Recovered recovered =
-                new Recovered(SELF.incarnation(), GROUP, new Ballot(1, null), EntryId.NONE, MEMBERS, List.of());
+                new Recovered(SELF.incarnation(), GROUP, new Ballot(1, null), EntryId.NONE, members, List.of());
         return new ReplicaContext("till", GROUP, SELF, settings, recovered, PLENTY, new OutboundRoutes() {
             @Override
             public RemoteSender election(String node) {
@@ -335,7 +338,11 @@ class LogActorTest {
         TestInbox<LogMessage> far = TestInbox.create();
         TestInbox<StoreMessage> disk = TestInbox.create();
         BehaviorTestKit<LogMessage> kit = BehaviorTestKit.create(LogActor.create(
-                context(far.getRef(), askersGateway.ref(), Duration.ofMinutes(1)),
+                context(
+                        far.getRef(),
+                        askersGateway.ref(),
+                        Duration.ofMinutes(1),
+                        MEMBERS.withFeatureLevel(FeatureLevel.FLOOR)),
                 new LinkWindows(),
                 new LogDiskBudget(Long.MAX_VALUE),
                 new DiskSpace(0),
@@ -356,7 +363,6 @@ class LogActorTest {
         disk.getAllReceived();
         far.getAllReceived();
         kit.run(from(OTHER, new LogRpc.Matched(2, 1, 1)));
-        kit.run(from(OTHER, new LogRpc.LevelConfirmed(2, 0, 0, 0))); // so that no command waits for an activation
 
         for (long sequenceNumber = 1; sequenceNumber <= 5; sequenceNumber++) {
             kit.run(from(GATEWAY, propose(sequenceNumber, sequenceNumber)));

@@ -3,10 +3,8 @@ package io.murmuration.actor.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.actor.MachineActivity;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Predecessors;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -23,26 +21,21 @@ final class OccupiedLeadersTest {
 
     @Test
     void theLeadersOfSeveralGroupsAskOneNodeAfterTheOther() {
-        Members members = voters(FeatureLevel.BOUNDED_REPLIES, "n3", "n1", "n2");
+        Members members = voters("n3", "n1", "n2");
 
         assertThat(Stream.of("n1", "n2", "n3").map(node -> secondsUntilRestart(node, members, true)))
                 .containsExactly(120, 180, 240);
     }
 
     @Test
-    void noNodeAsksIfItCanBeReplacedOrCannotKnowOrIsNeededForAMajority() {
-        assertThat(secondsUntilRestart("n1", voters(FeatureLevel.BOUNDED_REPLIES, "n1", "n2", "n3"), false))
-                .isEqualTo(NEVER);
-        assertThat(secondsUntilRestart("n1", voters(FeatureLevel.LOGGED_RESULTS, "n1", "n2", "n3"), true))
-                .isEqualTo(NEVER);
-        assertThat(secondsUntilRestart("n1", voters(FeatureLevel.BOUNDED_REPLIES, "n1", "n2"), true))
-                .isEqualTo(NEVER);
+    void noNodeAsksIfItCanBeReplacedOrIsNeededForAMajority() {
+        assertThat(secondsUntilRestart("n1", voters("n1", "n2", "n3"), false)).isEqualTo(NEVER);
+        assertThat(secondsUntilRestart("n1", voters("n1", "n2"), true)).isEqualTo(NEVER);
     }
 
     @Test
     void theRequestEndsWithTheRead() {
-        assertThat(secondsUntilRestart("n1", voters(FeatureLevel.BOUNDED_REPLIES, "n1", "n2", "n3"), true))
-                .isPositive();
+        assertThat(secondsUntilRestart("n1", voters("n1", "n2", "n3"), true)).isPositive();
 
         machine.begin(MachineActivity.Kind.IDLE);
 
@@ -64,9 +57,9 @@ final class OccupiedLeadersTest {
         return NEVER;
     }
 
-    private static Members voters(int level, String... nodes) {
+    private static Members voters(String... nodes) {
         List<Peer> peers =
                 Stream.of(nodes).map(node -> new Peer(node, UUID.randomUUID())).toList();
-        return new Members(peers, List.of(), List.of(), List.of(), level, false, Predecessors.NONE, 0);
+        return Members.voting(peers);
     }
 }

@@ -28,7 +28,7 @@ final class ManagedExplainerTest {
     private static final long HOUR = 3_600_000;
 
     private Situation situation = Situation.leading();
-    private int level = FeatureLevel.MANAGED_STATE;
+    private int level = FeatureLevel.FLOOR;
     private long term = 1;
     private long termMillis = HOUR;
     private long overdueMillis;
@@ -243,17 +243,17 @@ final class ManagedExplainerTest {
     }
 
     @Test
-    void blamesOnlyTheFeatureLevelWhileItIsTooLow() {
-        level = FeatureLevel.LINEAGE;
-        termMillis = 0;
-        assertThat(explained().findings()).isEmpty();
-
+    void blamesNoTimerOrEffectBeforeTheFloorIsActive() {
+        level = FeatureLevel.FLOOR - 1;
         termMillis = HOUR;
         overdueMillis = HOUR;
         stuckMillis = HOUR;
-        assertThat(only(Kind.UPGRADE_PENDING))
-                .contains("timers do not fire", "effects are not delivered", "rejectingOnException()")
-                .contains("murmuration.feature-level-max on this node, n1");
+        assertThat(explained().findings()).isEmpty();
+
+        level = FeatureLevel.FLOOR;
+        assertThat(explained().findings())
+                .extracting(Finding::kind)
+                .contains(Kind.TIMERS_OVERDUE, Kind.EFFECTS_DELAYED);
     }
 
     @Test

@@ -297,7 +297,7 @@ class ArchiverTest {
         cluster.second.readiness = Readiness.LOW_LEVEL;
         assertThatThrownBy(() -> rig.rounds(2))
                 .isInstanceOf(ArchiveRefused.class)
-                .hasMessageContainingAll("s-1", "feature-level-max");
+                .hasMessageContainingAll("s-1", "has not activated the feature level");
 
         rig.close();
         cluster.second.readiness = Readiness.PLAIN_STATE;

@@ -50,7 +50,7 @@ final class IntervalsTest {
     /** The name is a hash of all bytes of this segment and the earlier ones. A change needs a new version. */
     @Test
     void theStoredFormatStaysTheSame() {
-        assertThat(log.files.get(5).path()).hasFileName("0000000006-0559b35fd1d95522.segment");
+        assertThat(log.files.get(5).path()).hasFileName("0000000006-1699eb0333b87eb1.segment");
     }
 
     @Test

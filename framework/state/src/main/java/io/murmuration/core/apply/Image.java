@@ -3,12 +3,9 @@ package io.murmuration.core.apply;
 import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.rows.ManagedRows;
-import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Snapshot;
@@ -94,21 +91,15 @@ public record Image<S>(
     }
 
     /**
-     * Encodes the image at the feature level of its configuration, and verifies the state. May be slow, and may run on
-     * any thread.
+     * Encodes the image, and verifies the state. May be slow, and may run on any thread.
      *
      * @param bytesMax the maximum size of the encoded state
      * @return the snapshot and the result of the verification
      * @throws Codec.CodecException if the state cannot be encoded or decoded, or exceeds {@code bytesMax}
      */
     public Verification<Snapshot> verified(UUID group, Codec codec, long bytesMax) {
-        Verification<EncodedState> verified = codec.encodeAndVerifyState(state, bytesMax, members.featureLevel());
-        List<Snapshot.Session> open = members.featureLevel() >= FeatureLevel.TAGGED_ENCODING
-                ? sessions.open()
-                : sessions.open().stream()
-                        .map(session -> atBaseLevel(session, codec))
-                        .toList();
-        return new Verification<>(snapshot(group, open, verified.encoded()), verified.failure());
+        Verification<EncodedState> verified = codec.encodeAndVerifyState(state, bytesMax);
+        return new Verification<>(snapshot(group, sessions.open(), verified.encoded()), verified.failure());
     }
 
     private Snapshot snapshot(UUID group, List<Snapshot.Session> open, EncodedState encoded) {
@@ -125,26 +116,6 @@ public record Image<S>(
                 sessions.gone(),
                 encoded,
                 managed);
-    }
-
-    /** Replies are sent in the tagged encoding at any level, but stored in it only once it is active. */
-    private static Snapshot.Session atBaseLevel(Snapshot.Session session, Codec codec) {
-        List<ClientRpc.Outcome> outcomes = session.outcomes().stream()
-                .map(each -> new ClientRpc.Outcome(each.sequence(), each.index(), atBaseLevel(each.reply(), codec)))
-                .toList();
-        return new Snapshot.Session(
-                session.session(), session.life(), session.node(), session.lowest(), session.usedMillis(), outcomes);
-    }
-
-    private static ClientRpc.Reply atBaseLevel(ClientRpc.Reply reply, Codec codec) {
-        if (!(reply instanceof ClientRpc.Reply.Replied replied)) {
-            return reply;
-        }
-        Encoded base = codec.atBaseLevel(replied.value());
-        // The text below is written to snapshots and restored into sessions as replicated state. Never change it.
-        return base != null
-                ? new ClientRpc.Reply.Replied(base)
-                : new ClientRpc.Reply.Unencodable("A snapshot cannot keep it before feature level 1 is active.");
     }
 
     /**

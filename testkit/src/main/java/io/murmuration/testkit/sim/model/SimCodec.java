@@ -8,7 +8,6 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
-import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.hash.ValueDigests;
 import io.murmuration.core.model.request.KeyedCommand;
@@ -135,14 +134,14 @@ public final class SimCodec implements Codec {
     }
 
     @Override
-    public Encodings encodeForLog(Object value) {
+    public Encoded encodeForLog(Object value) {
         if (asking == null) {
             return Codec.super.encodeForLog(value);
         }
         Encoded encoded = asked((Command<?>) value);
         calls.put(encoded, asking);
         calls.put(OmittedCommand.of(encoded), asking);
-        return Encodings.of(encoded);
+        return encoded;
     }
 
     /** Encodes the command of a call that no Gateway submits. */

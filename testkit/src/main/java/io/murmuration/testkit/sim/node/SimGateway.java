@@ -62,7 +62,6 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
         this.handle = new GatewayHandle(
                 this,
                 ended,
-                node::activeLevel,
                 leads::get,
                 new DeletionProgress(),
                 NO_METRICS,

@@ -48,10 +48,7 @@ final class SimLifecycle implements ReplicaLifecycle.Host {
                 configured && startup.mayBootstrap(),
                 false,
                 new GroupDriver.Settings(
-                        node.group().name(),
-                        node.group().electionTimeout().toNanos(),
-                        true,
-                        List.of(startup.keptHistory())));
+                        node.group().name(), node.group().electionTimeout().toNanos(), List.of(startup.keptHistory())));
     }
 
     @Override

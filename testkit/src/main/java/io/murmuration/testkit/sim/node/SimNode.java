@@ -19,7 +19,6 @@ import io.murmuration.core.bootstrap.HaltedReplica;
 import io.murmuration.core.election.Election;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.NodeRpc;
@@ -320,11 +319,6 @@ public final class SimNode {
 
     boolean isPlaced() {
         return lifecycle != null && lifecycle.isPlaced();
-    }
-
-    /** The feature level that this node knows to be active. */
-    int activeLevel() {
-        return lifecycle == null ? FeatureLevel.BASE : lifecycle.featureLevel();
     }
 
     /** The replica, if it is halted. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.NotAppliedException;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.leader.UnfinishedFolds;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc.StillFolding;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -90,13 +89,6 @@ final class UnfinishedFoldsTest {
         send(third, StillFolding.ENDED);
         group.pass(100);
         assertThat(sumAfter(new Add(4))).isEqualTo(new Sum(5));
-    }
-
-    @Test
-    void membersOfEarlierReleasesGetOnlyTheFingerprint() {
-        StillFolding report = new StillFolding(StillFolding.subject("9f86", "Add"), 1, true);
-
-        assertThat(report.at(FeatureLevel.LOGGED_RESULTS)).isEqualTo(new StillFolding("9f86", 1, true));
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.murmuration.examples.bank.node;
 
 import com.typesafe.config.Config;
 import io.murmuration.Group;
-import io.murmuration.GroupSettings;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.bootstrap.NodeConfig;
@@ -69,7 +68,7 @@ public final class BankNode {
             NodeSpec self, List<String> members, Path dir, List<String> origins, @Nullable URI launcher) {
         Path data = dir.resolve(self.id());
         MurmurationNode node = startNode(self, members, List.of(), dir, 0);
-        Replica<Ledger> bank = node.start(Group.of(GROUP, Ledger.machine(version(node))));
+        Replica<Ledger> bank = node.start(Group.of(GROUP, Ledger.machine(Ledger.QUOTED_IDS)));
         OriginGuard guard = new OriginGuard(self.host(), origins);
         PageRoutes page = new PageRoutes(ConsoleRoutes.of(node).group(GROUP), launcher, self.httpPort());
         serve(
@@ -99,7 +98,7 @@ public final class BankNode {
         Path data = dir.resolve(self.id());
         List<String> joining = address == null ? List.of() : List.of(self.id() + "=" + address);
         MurmurationNode node = startNode(self, members, joining, dir, shards);
-        ShardedService bank = node.start(ShardLedger.service(shards, version(node)));
+        ShardedService bank = node.start(ShardLedger.service(shards, Ledger.QUOTED_IDS));
         OriginGuard guard = new OriginGuard(self.host(), origins);
         PageRoutes page =
                 new PageRoutes(ConsoleRoutes.of(node).group(definition.placementGroup()), launcher, self.httpPort());
@@ -109,11 +108,6 @@ public final class BankNode {
                 BankServer.bindSharded(
                         node.system(), bank, self.host(), self.httpPort(), new DiskUse(data), guard, page));
         return new BankNode(node, bank.ready());
-    }
-
-    /** A node that keeps a rollback to 0.3.0 possible must not activate a version that 0.3.0 lacks. */
-    private static int version(MurmurationNode node) {
-        return GroupSettings.from(node.system().settings().config()).featureLevelMax() > 5 ? Ledger.QUOTED_IDS : 0;
     }
 
     private static MurmurationNode startNode(

@@ -1,7 +1,6 @@
 package io.murmuration.core.model.request;
 
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -64,16 +63,6 @@ public record SystemCommand(Kind kind, String target) {
         COMPLETE_EFFECT,
         /** Lets all doubtful effects be delivered. */
         DELIVER_EFFECTS
-    }
-
-    public int featureLevel() {
-        if (KINDS.indexOf(kind) >= KINDS.indexOf(Kind.HOLD)) {
-            return FeatureLevel.BOUNDED_REPLIES;
-        }
-        if (kind == Kind.REBUILD_INDEX) {
-            return FeatureLevel.LOGGED_RESULTS;
-        }
-        return kind == Kind.PROJECTION || kind == Kind.PURGE ? FeatureLevel.CHECKED_REPLAY : FeatureLevel.PENDING_WORK;
     }
 
     /** {@return the form that is sent and logged} */

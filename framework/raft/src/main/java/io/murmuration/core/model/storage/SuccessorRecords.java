@@ -3,7 +3,6 @@ package io.murmuration.core.model.storage;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Fork;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -50,13 +49,10 @@ public final class SuccessorRecords {
     /**
      * Returns the forks of a state that keeps a group's log up to an entry. A backup from an archive already has that
      * fork, because its own index is higher.
-     *
-     * @return none below feature level 8, where earlier releases could not read them
      */
     public static List<Fork> forks(Members members, UUID group, EntryId last) {
         List<Fork> all = new ArrayList<>(members.predecessors().forks());
-        if (members.featureLevel() >= FeatureLevel.BOUNDED_REPLIES
-                && all.stream().noneMatch(fork -> fork.group().equals(group))) {
+        if (all.stream().noneMatch(fork -> fork.group().equals(group))) {
             all.add(new Fork(group, last));
         }
         return all;

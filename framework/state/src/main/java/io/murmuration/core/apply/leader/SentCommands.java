@@ -89,7 +89,7 @@ public record SentCommands(Function<Object, @Nullable Object> received, int byte
             return null;
         }
         return "A fold has sent " + excess + ". "
-                + (codec.encodeForLog(effect).exact().size() <= BYTES_MAX
+                + (codec.encodeForLog(effect).size() <= BYTES_MAX
                         ? "Raise that setting on all nodes."
                         : "It can never be delivered. Discard it with "
                                 + Remedy.named(Remedy.discardEffect("ID"), "NAME") + ", and make its"
@@ -97,7 +97,7 @@ public record SentCommands(Function<Object, @Nullable Object> received, int byte
     }
 
     private @Nullable String excess(Object logged, Codec codec) {
-        int size = codec.encodeForLog(logged).exact().size();
+        int size = codec.encodeForLog(logged).size();
         Object command = logged instanceof Relayed<?> relayed ? Objects.requireNonNull(relayed.command()) : logged;
         return size <= bytesMax
                 ? null

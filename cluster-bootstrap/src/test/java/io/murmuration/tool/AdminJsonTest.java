@@ -1,46 +1,16 @@
 package io.murmuration.tool;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.bootstrap.admin.json.AdminJson;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Reads the responses of the releases into the admin API's records. Release 0.1.0 has no admin API. */
-final class ReleasedResponsesTest {
-    /** Each line has a path, and the response that a node of that release gave. */
-    static Stream<Arguments> responsesOf020() throws IOException {
-        return Files.readAllLines(Path.of("src/test/resources/admin-responses-0.2.0.txt")).stream()
-                .map(line -> Arguments.of((Object[]) line.split(" ", 2)));
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("responsesOf020")
-    void readsEveryValueOfARelease(String path, String response) throws IOException {
-        ObjectNode released = parse(response).without("note");
-
-        ObjectNode written = parse(AdminJson.text(read(path, response)));
-
-        if (path.endsWith("/view")) {
-            assertThat(released.properties()).containsAll(written.properties());
-        } else {
-            // The explanations of 0.2.0 lack these two.
-            written.findParents("groupId").stream()
-                    .filter(group -> group.path("groupId").isNull())
-                    .forEach(group -> ((ObjectNode) group).remove(List.of("groupId", "role")));
-            assertThat(written).isEqualTo(released);
-        }
-    }
-
+/** Reads responses into the admin API's records. */
+final class AdminJsonTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
