@@ -973,19 +973,17 @@ tests:
         values: 0 60 0x28
       - series: 'murmuration_role{group="damaged",role="leader",node="n1",job="murmuration",instance="n1"}'
         values: 1x30
-      # The clocks of an archiver and a node of 0.5.0 are a year ahead.
+      # A node reports only a restorable time, which is a year ahead.
       - series: 'murmuration_archive_restorable_timestamp_seconds{group="ahead",node="n1",job="murmuration",instance="n1"}'
         values: 31536000x30
       - series: 'murmuration_role{group="ahead",role="leader",node="n1",job="murmuration",instance="n1"}'
         values: 1x30
-      # An archiver of 0.5.0 is upgraded, and restarts later.
-      - series: 'murmuration_archive_age_seconds{group="upgraded",archiver="unnamed",node="n1",job="murmuration",instance="n1"}'
-        values: 0 0 stale
-      - series: 'murmuration_archive_age_seconds{group="upgraded",archiver="upgraded",node="n1",job="murmuration",instance="n1"}'
+      # An archiver restarts.
+      - series: 'murmuration_archive_age_seconds{group="restarted",archiver="restart0",node="n1",job="murmuration",instance="n1"}'
         values: _ _ 5x10 Inf Inf 5x16
-      - series: 'murmuration_archive_restorable_timestamp_seconds{group="upgraded",node="n1",job="murmuration",instance="n1"}'
+      - series: 'murmuration_archive_restorable_timestamp_seconds{group="restarted",node="n1",job="murmuration",instance="n1"}'
         values: 0+60x30
-      - series: 'murmuration_role{group="upgraded",role="leader",node="n1",job="murmuration",instance="n1"}'
+      - series: 'murmuration_role{group="restarted",role="leader",node="n1",job="murmuration",instance="n1"}'
         values: 1x30
     alert_rule_test:
       - alertname: MurmurationArchiveBehind

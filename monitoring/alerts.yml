@@ -480,13 +480,13 @@ groups:
             or last_over_time(job_group:murmuration_archive_restorable:timestamp_seconds[3d]) > time() - 30 * 86400
               <= time() + 60)
 
-      # The same for each archiver, by the clock of Prometheus alone. Those of 0.5.0 have no lasting name.
+      # The same for each archiver, by the clock of Prometheus alone.
       - record: job_group_archiver:murmuration_archive_reached:timestamp_seconds
         expr: |
           max by (job, group, archiver) (
             max_over_time(clamp_min(
               timestamp(murmuration_archive_age_seconds) - murmuration_archive_age_seconds, 0)[2m:15s])
-            or last_over_time(job_group_archiver:murmuration_archive_reached:timestamp_seconds{archiver!="unnamed"}[3d])
+            or last_over_time(job_group_archiver:murmuration_archive_reached:timestamp_seconds[3d])
               > time() - 30 * 86400)
 
       # One alert for all groups of a service, with the label archiver if the nodes tell which one is behind. Deleted
