@@ -12,7 +12,6 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Fork;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.table.Row;

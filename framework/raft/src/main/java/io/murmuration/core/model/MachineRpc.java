@@ -18,20 +18,6 @@ public sealed interface MachineRpc extends Rpc {
     record OutcomeHash(long index, long shape, long chain) implements MachineRpc {}
 
     /**
-     * Names stored entities that the sender's release cannot decode, so that the leader refuses their commands. It
-     * replaces the sender's previous report, and expires unless it is repeated. Needs
-     * {@link FeatureLevel#CHECKED_REPLAY}.
-     */
-    record CannotRead(List<String> keys) implements MachineRpc {
-        public static final long REPEAT_NANOS = 1_000_000_000;
-        public static final long VALID_NANOS = 10 * REPEAT_NANOS;
-
-        public CannotRead {
-            keys = List.copyOf(keys);
-        }
-    }
-
-    /**
      * Names the long dry run or query that occupies the sender's Machine, so that it does not occupy all other members
      * too. The sender's Election repeats it, and each replaces the previous one.
      *

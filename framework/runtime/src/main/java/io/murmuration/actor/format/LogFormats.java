@@ -82,7 +82,7 @@ final class LogFormats {
                         .withNextVersionIf(message -> message.machineVersion() > 0));
     }
 
-    /** {@return a format for each {@link MachineRpc}} */
+    /** {@return a format for each {@link MachineRpc}} The manifest "mu" is retired. */
     static List<Format<? extends Rpc>> machine() {
         return List.of(
                 Format.first(
@@ -94,11 +94,6 @@ final class LogFormats {
                             out.fixed(hash.chain());
                         },
                         in -> new OutcomeHash(in.number(), in.fixed(), in.fixed())),
-                Format.first(
-                        "mu",
-                        MachineRpc.CannotRead.class,
-                        (out, report) -> out.list(report.keys(), BinaryOutput::text),
-                        in -> new MachineRpc.CannotRead(in.list(BinaryInput::text))),
                 Format.first(
                         "mk",
                         MachineRpc.KeySpace.class,

@@ -9,6 +9,7 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.status.ReplicaCheck;
 import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MemberProbe;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Deadline;

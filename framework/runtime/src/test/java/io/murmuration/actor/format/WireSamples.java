@@ -304,7 +304,6 @@ public final class WireSamples {
                         true));
         bodies.put("Declares", new MachineRpc.Declares(List.of("/", "orders"), true));
         bodies.put("StillFolding", new MachineRpc.StillFolding("9f86d081", 10_000_000_000L, true));
-        bodies.put("CannotRead", new MachineRpc.CannotRead(List.of("ann", "bob")));
         bodies.put("OutcomeHash", new MachineRpc.OutcomeHash(4096, 0x7172_7374_7576_7778L, 0x8123_4567_89AB_CDEFL));
         bodies.put("HashWanted", new MachineRpc.HashWanted(GROUP, 3, 4096, true, 3000));
         bodies.put("PurgeWanted", new MachineRpc.PurgeWanted(GROUP, true, 4096, 4000));

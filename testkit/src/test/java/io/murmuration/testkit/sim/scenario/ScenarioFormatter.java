@@ -57,9 +57,6 @@ final class ScenarioFormatter {
         if (body instanceof MachineRpc.KeySpace space) {
             return "has " + space.bytes() + " bytes for keys";
         }
-        if (body instanceof MachineRpc.CannotRead report) {
-            return "cannot read the entities " + report.keys();
-        }
         if (body instanceof MachineRpc.OutcomeHash hash) {
             return "outcome hash at " + hash.index() + " is " + Long.toHexString(hash.chain());
         }
