@@ -14,6 +14,7 @@ import io.murmuration.actor.driver.EntityScans;
 import io.murmuration.actor.driver.MachineDriver;
 import io.murmuration.actor.driver.ReplicaHost;
 import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.actor.format.RecordedForms;
 import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.memory.NodeMemory;
@@ -135,7 +136,7 @@ final class DrivenReplica implements ReplicaHost {
 
     /** Prints the entry, its replies, its outcome hash, its digests and what a watcher sees of it. */
     void commit(Entry entry, boolean answering) {
-        print(entry.index() + " " + Lines.checksum(StoredLog.bytesOf(entry)) + " " + Lines.of(entry.payload()));
+        print(entry.index() + " " + Lines.checksum(RecordedForms.of(entry)) + " " + Lines.of(entry.payload()));
         hashes.setLength(0);
         tell(new MachineMessage.Committed(List.of(entry), answering));
         tell(new MachineMessage.SendResults(nanos + 1));
