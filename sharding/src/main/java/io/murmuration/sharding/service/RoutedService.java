@@ -63,13 +63,11 @@ public final class RoutedService implements ShardedService, HoldAccess, DataAcce
     private final ServiceNode node;
     private final ShardAdmin admin;
     private final NodeContext context;
-    private final boolean host;
     private volatile boolean closed;
 
     private RoutedService(NodeContext context, ShardedGroup<?> definition, boolean host, Consumer<ShardGroups> check) {
         this.definition = definition;
         this.context = context;
-        this.host = host;
         this.groupHost = context.groups();
         this.askTimeout = context.settings().askTimeout();
         this.slots = IntStream.range(0, definition.shards())
@@ -370,11 +368,6 @@ public final class RoutedService implements ShardedService, HoldAccess, DataAcce
     @Override
     public int shards() {
         return slots.size();
-    }
-
-    @Override
-    public boolean isRemote() {
-        return !host;
     }
 
     @Override

@@ -22,11 +22,6 @@ public interface FeedAccess extends ClientDetails {
     /** Whether this node leads a shard. */
     boolean leads(int shard);
 
-    /** Whether this node is only a client, whose release the group's feature level does not constrain. */
-    default boolean isRemote() {
-        return false;
-    }
-
     /** Whether this node's setting holds projections. */
     boolean holdsProjections();
 

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * Tags the positions that queries return with their table, index, direction and entity or partition, and refuses those
  * of other lists. The tag omits the bounds, because a caller may move them between pages.
  *
- * <p>Folds must replay unchanged, so they neither add nor check tags, and nor does release 0.4.0. Both can continue at
- * a tagged position, because it sorts between its row and the previous one: a row's position ends with a key in UTF-8
- * and a 0, and a tag begins with 0xFF, which UTF-8 never has. Callers keep positions, so this form must stay readable.
+ * <p>Folds must replay unchanged, so they neither add nor check tags. They can continue at a tagged position, because
+ * it sorts between its row and the previous one: a row's position ends with a key in UTF-8 and a 0, and a tag begins
+ * with 0xFF, which UTF-8 never has. Callers keep positions, so this form must stay readable.
  *
  * @param owner the entity whose rows are listed, or null for all entities
  */

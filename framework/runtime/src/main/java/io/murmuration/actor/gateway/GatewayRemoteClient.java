@@ -41,11 +41,6 @@ public final class GatewayRemoteClient extends GatewayClient implements RemoteCl
     }
 
     @Override
-    public boolean isRemote() {
-        return true;
-    }
-
-    @Override
     public GroupAdmin admin() {
         return this;
     }

@@ -257,7 +257,8 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                             limit.partition().substring(0, limit.partition().length() - 1)) + ".";
         }
         String remedy = limit.followsDisk()
-                ? "Set murmuration.entities.storage = disk on all members. If they have that, raise murmuration.entities.key-bytes-max on all of them"
+                ? "Set murmuration.entities.storage = disk on all members. If they have that, raise"
+                        + " murmuration.entities.key-bytes-max on all of them"
                 : "Raise the size in retainingKeys";
         if (limit.lowered()) {
             remedy = "The leader has lowered the limit for lack of memory. Raise the heap (and"

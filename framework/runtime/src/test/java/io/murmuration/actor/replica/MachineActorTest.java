@@ -59,8 +59,8 @@ class MachineActorTest {
     private final TestProbe<GatewayMessage> gateway = KIT.createTestProbe(GatewayMessage.class);
     private final TestProbe<GatewayMessage> farGateway = KIT.createTestProbe(GatewayMessage.class);
     private final TestProbe<Wire> farMachine = KIT.createTestProbe(Wire.class);
-    private ActorRef<MachineMessage> machine =
-            KIT.spawn(MachineActor.create(context(), Till.fresh(Till.machine(), new TestCodec()), null, ""));
+    private ActorRef<MachineMessage> machine = KIT.spawn(
+            MachineActor.create(context(), core(MachineSettings.DEFAULT, Members.voting(List.of(SELF))), null, ""));
 
     @AfterEach
     void stop() {
@@ -351,10 +351,15 @@ class MachineActorTest {
 
     private void introduceWith(long hashEvery, Members members) {
         KIT.stop(machine);
-        Blueprint<List<String>> blueprint = new Blueprint<>(
-                "till", SELF, Till.machine(), new TestCodec(), MachineSettings.DEFAULT.withHashEvery(hashEvery));
-        machine = KIT.spawn(MachineActor.create(context(), new Machine<>(blueprint, members), null, ""));
+        machine = KIT.spawn(MachineActor.create(
+                context(), core(MachineSettings.DEFAULT.withHashEvery(hashEvery), members), null, ""));
         introduce();
+    }
+
+    private static Machine<List<String>> core(MachineSettings settings, Members members) {
+        return new Machine<>(
+                new Blueprint<>("till", SELF, Till.machine(), new TestCodec(), settings),
+                members.withFeatureLevel(FeatureLevel.LATEST));
     }
 
     private static void assertApplied(LogMessage message, long index) {

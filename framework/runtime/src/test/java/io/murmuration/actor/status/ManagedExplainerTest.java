@@ -51,7 +51,6 @@ final class ManagedExplainerTest {
         ManagedView view = new ManagedView(
                 0,
                 0,
-                level,
                 2,
                 overdueMillis,
                 0,

@@ -15,6 +15,7 @@ import io.murmuration.machine.StateMachine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
@@ -79,7 +80,8 @@ final class JournaledMachine {
     }
 
     JournaledMachine(Codecs codecs, StateMachine<?> release) {
-        this(codecs, release, FeatureLevel.LATEST);
+        // Only entries from before logged results make a replica fold entities.
+        this(codecs, release, release.options().entities() ? FeatureLevel.CHECKED_REPLAY : FeatureLevel.LATEST);
     }
 
     JournaledMachine(Codecs codecs, StateMachine<?> release, int featureLevel) {
@@ -129,6 +131,14 @@ final class JournaledMachine {
 
     JournaledMachine noteState() {
         states.add(tracker.described(tracker.hashState(machine.applied().index(), machine.state(), () -> false)));
+        return this;
+    }
+
+    /** Makes the digests those of a journal that a group at level 6 has written. */
+    JournaledMachine withoutParts() {
+        ranges.replaceAll(range ->
+                new StoreRecord.ResultsNoted(range.first(), range.last(), range.decisions(), range.values(), Map.of()));
+        states.replaceAll(state -> new StoreRecord.StateNoted(state.index(), state.shape(), state.hash()));
         return this;
     }
 

@@ -154,14 +154,15 @@ class ReplayCheckTest {
     }
 
     @Test
-    void anAddedFieldSkipsOnlyTheValuesOfItsType() {
+    void inDigestsWithoutPartsAnAddedFieldSkipsOnlyTheValuesOfItsType() {
         ActorSystem<Void> added = RELEASES.system(ReplayCheckTest.class, "\"~Noted\" = \"" + ACCOUNT + "\"", "");
         Noted noted = new Noted(1, Optional.of("new"));
         Fold<Noted, Pay, Receipt> same = (state, pay, meta) -> Applied.of(noted, PAID);
-        JournaledMachine node = history(entities(new Account(100), PAYING));
+        JournaledMachine node = history(entities(new Account(100), PAYING)).withoutParts();
 
         assertThat(history(plain(PAYING))
                         .noteState()
+                        .withoutParts()
                         .restart(codecs(added), plain(noted, same))
                         .alarm())
                 .isEmpty();
@@ -315,11 +316,7 @@ class ReplayCheckTest {
     }
 
     @Test
-    void theStoredPartsNeverChangeAndWaitForTheirLevel() {
-        JournaledMachine earlier = history(plain(PAYING)).noteState();
-
-        assertThat(earlier.states.get(0).parts()).isEmpty();
-        assertThat(earlier.ranges).allMatch(range -> range.parts().isEmpty());
+    void theStoredPartsNeverChange() {
         assertThat(described(plain(PAYING)).states.get(0).parts().hashCode()).isEqualTo(-1606855487);
     }
 

@@ -94,12 +94,12 @@ public record ReplayRules(int level) {
     }
 
     /** Whether the group stores an operator's hold, and the outcomes of an undo. */
-    public boolean storesHold() {
+    boolean storesHold() {
         return level >= FeatureLevel.BOUNDED_REPLIES;
     }
 
     /** Whether a timer can be due at a wall-clock time. */
-    public boolean timesByClock() {
+    boolean timesByClock() {
         return level >= FeatureLevel.BOUNDED_REPLIES;
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where a feed has passed from one group to the next, in a restore or a recovery. It outlives the events. It ends the
- * feed's head row, where 0.4.0 ignores and drops it, so it may be incomplete and never decides a replicated result.
+ * feed's head row, where release 0.4.0 has dropped it, so it may be incomplete and never decides a replicated result.
  *
  * @param restoredIndex the log index at which this group began; 0 if it has no known predecessor
  * @param taggedFrom the offsets with a higher count have a {@linkplain FeedOffset#tag tag}

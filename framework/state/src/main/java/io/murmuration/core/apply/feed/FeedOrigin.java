@@ -8,10 +8,10 @@ import java.util.List;
  * What precedes the retained events of a feed.
  *
  * @param first the offset before the oldest
- * @param featureLevel that of the group; 0 if a member with 0.4.0 has answered
+ * @param featureLevel that of the group, which a node with release 0.6.0 reads
  */
 public record FeedOrigin(FeedOffset first, int featureLevel, FeedHistory history) {
-    /** Asks for an offset that no feed has, so that members of every release answer. Later ones add a row. */
+    /** Asks for an offset that no feed has. The answer has one row with the rest. */
     public static final FeedQuery.ReadEvents QUERY = new FeedQuery.ReadEvents(new FeedOffset(Long.MAX_VALUE, 0), 0);
 
     public static FeedOrigin of(FeedQuery.Events answer) {

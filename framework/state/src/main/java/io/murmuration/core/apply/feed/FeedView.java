@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Describes the feed on one replica.
  *
- * @param active false while the group may still be rolled back to a release without the feed
+ * @param active false until the group has activated the floor and this release's machine version, unless it has events
+ *     or projections
  * @param first how many events this replica has dropped
  * @param end how many have been published
  * @param bytesMax the limit on this replica, which its heap may make lower than the declared one

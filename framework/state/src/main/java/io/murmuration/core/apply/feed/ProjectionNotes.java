@@ -5,8 +5,7 @@ import java.util.stream.Stream;
 
 /**
  * What the nodes that run a projection pass on to each other about its target. The text is stored as a part of
- * {@link ProjectionRecord#owner}, which replicas do not interpret, so it needs no feature level. A node with 0.4.0
- * drops it when it takes over, and therefore leaves no outdated notes.
+ * {@link ProjectionRecord#owner}, which replicas do not interpret.
  *
  * @param refused whether the target could be opened, and yet has repeatedly refused the next event
  * @param reached the target's last known offset in this history, or {@link #UNKNOWN}

@@ -132,7 +132,6 @@ final class ManagedObserver {
         return new ManagedView(
                 state.upgradedVersion(),
                 options.version(),
-                state.members().featureLevel(),
                 tables.timers.count(),
                 Math.max(
                         overdue(tables.timers.first(), time),

@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 public record ManagedView(
         int version,
         int supportedVersion,
-        int featureLevel,
         int timers,
         long overdueMillis,
         long fired,
@@ -52,7 +51,6 @@ public record ManagedView(
 
     /** The view of a Machine that has applied nothing. */
     public static final ManagedView EMPTY = new ManagedView(
-            0,
             0,
             0,
             0,
@@ -94,7 +92,6 @@ public record ManagedView(
         return new ManagedView(
                 version,
                 supportedVersion,
-                featureLevel,
                 timers,
                 overdueMillis,
                 fired,

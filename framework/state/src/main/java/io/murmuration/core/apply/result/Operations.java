@@ -70,10 +70,10 @@ final class Operations {
     /** Why the leader has refused a request for a size. It tells observers and comparisons not to run that fold. */
     static final int REFUSAL = 18;
 
-    /** The {@link ResultOrigins#markOf mark} of the leader's release. Needs feature level 8. */
+    /** The {@link ResultOrigins#markOf mark} of the leader's release. */
     static final int RELEASE = 19;
 
-    /** A timer's key, its wall-clock time in milliseconds since 1970, and its command. Needs feature level 8. */
+    /** A timer's key, its wall-clock time in milliseconds since 1970, and its command. */
     static final int SCHEDULE_AT = 20;
 
     private Operations() {}
