@@ -10,7 +10,7 @@ class RefusalCauseTest {
     void onlyTheReleasedCausesAreMatchedByTheirSentences() {
         assertThat(Stream.of(RefusalCause.values()).filter(cause -> !cause.hasCode()))
                 .as("Give a new cause no pattern, and send it with reason().")
-                .hasSize(21);
+                .hasSize(20);
     }
 
     @Test
