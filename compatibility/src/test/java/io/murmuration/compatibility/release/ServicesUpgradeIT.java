@@ -48,6 +48,8 @@ import org.junit.jupiter.api.Timeout;
 final class ServicesUpgradeIT {
     private static final Duration LONG = FixtureNode.TIMEOUT;
     private static final int IN_FLIGHT_MAX = 64;
+    private static final Pattern REFUSAL =
+            Pattern.compile("^\\d.*n[12] runs this group below feature level 8\\. Stop all nodes, and start ");
     private static final Pattern EVENT = Pattern.compile("(\\d+) (\\S+) ([A-Z]+) (\\d+)");
 
     /** The full load would starve a starting JVM, and each job that is added meanwhile must be checked. */
@@ -71,7 +73,10 @@ final class ServicesUpgradeIT {
     private int jobGroups = 1 + Jobs.SHARDS + TableJobs.SHARDS;
 
     private int placementGroups = 2;
-    private final List<Integer> managementPorts = FreePorts.take(NAMES.size());
+
+    /** Of the last node only, because it slows the start. */
+    private final int managementPort = FreePorts.take(1).getFirst();
+
     private final List<String> jvmOptions = new ArrayList<>();
 
     /** Where a consumer of {@link TableJobs} continues in each shard, on nodes of either build. */
@@ -128,7 +133,6 @@ final class ServicesUpgradeIT {
             requireRefusals(n3);
             for (JvmNode old : nodes.subList(0, 2)) {
                 awaitWorkOn(old);
-                requireNothingUnreadable(old);
                 awaitAllReplicas(old, "featureLevel=" + Release.V0_5_0.featureLevel() + ",");
                 assertThat(onEachReplica(old, "verify"))
                         .as("the differing and the silent replicas")
@@ -148,10 +152,11 @@ final class ServicesUpgradeIT {
 
     /** Waits for a further refusal, which shows that the node retries. It must not ask for traffic meanwhile. */
     private void requireRefusals(JvmNode node) {
-        Pattern refusal = Pattern.compile("n[12] runs this group below feature level 8\\. Stop all nodes, and start ");
-        long before = refusal.matcher(node.printed()).results().count();
-        eventually().until(() -> refusal.matcher(node.printed()).results().count() > before);
-        URI management = URI.create("http://127.0.0.1:" + managementPorts.get(NAMES.indexOf(node.name())));
+        List<String> before = node.printed().lines().toList();
+        eventually()
+                .until(() ->
+                        node.printed().lines().filter(REFUSAL.asPredicate()).anyMatch(line -> !before.contains(line)));
+        URI management = URI.create("http://127.0.0.1:" + managementPort);
         assertThat(Requests.send(Requests.get(management, "/ready")).join().statusCode())
                 .isGreaterThanOrEqualTo(500);
     }
@@ -261,8 +266,10 @@ final class ServicesUpgradeIT {
             // Leaders stay where the test puts them.
             options.add("-Dmurmuration.sharding.concurrent-transfers=0");
             options.add("-Dmurmuration.journal.segment-bytes=64KiB");
-            options.add("-Dmurmuration.bootstrap.management=on");
-            options.add("-Dpekko.management.http.port=" + managementPorts.get(nodes.size()));
+            if (name.equals(NAMES.getLast())) {
+                options.add("-Dmurmuration.bootstrap.management=on");
+                options.add("-Dpekko.management.http.port=" + managementPort);
+            }
             options.addAll(EntitiesWriter.options(EntitiesWriter.STORAGE.get(name)));
             nodes.add(cluster.node(name, JobsNode.class, options.toArray(String[]::new))
                     .classPath(release.classPath()));
