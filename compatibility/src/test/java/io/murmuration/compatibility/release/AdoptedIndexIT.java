@@ -69,7 +69,7 @@ final class AdoptedIndexIT {
 
     @Test
     void theIndexListsTheReleasedEntities(@TempDir Path directory) throws Exception {
-        Path data = ReleasedData.extractEntities(Release.V0_3_0, directory);
+        Path data = ReleasedData.ENTITIES.extract(Release.V0_3_0, directory);
         try (FixtureCluster cluster =
                 new FixtureCluster(data, NAMES, name -> EntitiesWriter.options(EntitiesWriter.STORAGE.get(name)))) {
             GroupClient cards = cluster.onEach(node -> node.start(service())).get(0);

@@ -1,10 +1,14 @@
 package io.murmuration.compatibility.release;
 
+import static org.awaitility.Awaitility.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmuration.data.archive.Archive;
 import io.murmuration.tool.ToolRun;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -30,6 +34,20 @@ final class ArchiveListing {
             }
         }
         return lines;
+    }
+
+    /** Returns a restorable time that follows all earlier commands, and precedes all later ones. */
+    static Instant awaitRestorableTime(Path archive) {
+        awaitRestorable(archive, Instant.now());
+        Instant time = Instant.ofEpochMilli(System.currentTimeMillis());
+        awaitRestorable(archive, time.plusMillis(1));
+        return time;
+    }
+
+    private static void awaitRestorable(Path archive, Instant time) {
+        await().ignoreExceptions()
+                .until(() -> Archive.read(archive, _ -> {}).intervals().stream()
+                        .anyMatch(interval -> !interval.until().isBefore(time)));
     }
 
     private static String fields(JsonNode object, String... names) {

@@ -36,7 +36,7 @@ final class ArchiveUpgradeIT {
     @Test
     void oneTimelineAndItsBaseLastThroughAnUpgradeAndARollback() throws Exception {
         Release release = Release.NEWEST;
-        Path data = ReleasedData.extractResults(release, directory);
+        Path data = ReleasedData.RESULTS.extract(release, directory);
         Path archive = data.resolve(ARCHIVE);
         String current = System.getProperty("java.class.path");
         List<Path> timelines = ArchivePaths.timelines(archive);

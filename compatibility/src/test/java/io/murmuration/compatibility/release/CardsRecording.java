@@ -50,8 +50,12 @@ record CardsRecording(Map<String, Card> cards, List<Card.Book> pending, List<Cal
     }
 
     static Call call(URI server, String header, String body) throws IOException {
+        return call(server, "/book", header, body);
+    }
+
+    static Call call(URI server, String route, String header, String body) throws IOException {
         HttpResponse<String> response = Requests.send(
-                        Requests.post(server, "/book", body).header("Idempotency-Key", header))
+                        Requests.post(server, route, body).header("Idempotency-Key", header))
                 .join();
         JsonNode json = JSON.readTree(response.body());
         return new Call(

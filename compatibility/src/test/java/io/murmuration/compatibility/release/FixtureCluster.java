@@ -13,9 +13,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,19 +23,31 @@ import picocli.CommandLine;
 
 /** Nodes in this JVM that form a Pekko cluster, on this build or on a release since 0.2.0. */
 final class FixtureCluster implements AutoCloseable {
-    private final Map<String, MurmurationNode> nodes = new LinkedHashMap<>();
+    private final Map<String, MurmurationNode> nodes = new TreeMap<>();
+    private final Function<String, MurmurationNode> starter;
 
     /** Starts a node for each name, in the subdirectory of that name and with the options for that name. */
     FixtureCluster(Path data, List<String> names, Function<String, List<String>> options) {
-        String addresses = names.stream()
+        this(data, names, names, options);
+    }
+
+    /** Starts only some of the members. */
+    FixtureCluster(Path data, List<String> members, List<String> started, Function<String, List<String>> options) {
+        String addresses = members.stream()
                 .map(name -> name + "=127.0.0.1:" + FreePorts.take(1).get(0))
                 .collect(Collectors.joining(","));
-        for (String name : names) {
-            List<String> all = new ArrayList<>(FixtureNode.options(name, names, addresses, data));
+        starter = name -> {
+            List<String> all = new ArrayList<>(FixtureNode.options(name, members, addresses, data));
             all.add("-Dmurmuration.sharding.zone=zone-" + name);
             all.addAll(options.apply(name));
-            nodes.put(name, MurmurationNode.start(NodeConfig.load(all.toArray(String[]::new))));
-        }
+            return MurmurationNode.start(NodeConfig.load(all.toArray(String[]::new)));
+        };
+        started.forEach(this::start);
+    }
+
+    MurmurationNode start(String name) {
+        nodes.put(name, starter.apply(name));
+        return nodes.get(name);
     }
 
     /** Runs the {@code murmuration} command in this JVM, and requires the exit code 0. */

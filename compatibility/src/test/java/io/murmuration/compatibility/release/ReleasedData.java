@@ -9,133 +9,81 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The archives of data that the releases wrote. They are never rewritten. */
-final class ReleasedData {
-    static final String EARLIER_WITH_SERVICES = "io.murmuration.compatibility.release.ReleasedData#earlierWithServices";
-    static final String WITH_TABLES = "io.murmuration.compatibility.release.ReleasedData#withTables";
+/** The archives of data that each release since a certain one has written. They are never rewritten. */
+enum ReleasedData {
+    /** Of {@link FixtureWriter}. */
+    GROUPS("", Release.V0_1_0),
 
-    /** The subdirectory that {@link ServicesWriter} fills. {@link FixtureWriter} fills the root. */
-    private static final String SERVICES = "services";
+    /** Of {@link ServicesWriter}, in a subdirectory of the same archive. */
+    SERVICES("", Release.V0_2_0),
 
-    /** Ends the name of the archive that {@link EntitiesWriter} fills. */
-    private static final String ENTITIES = "-entities";
+    /** Of {@link EntitiesWriter}. */
+    ENTITIES("-entities", Release.V0_3_0),
 
-    /** Ends the name of the archive that {@link TablesWriter} fills. */
-    private static final String TABLES = "-tables";
+    /** Of {@link TablesWriter}. */
+    TABLES("-tables", Release.V0_4_0),
 
-    /** Ends the name of the archive that {@link ResultsWriter} fills. */
-    private static final String RESULTS = "-results";
+    /** Of {@link ResultsWriter}. */
+    RESULTS("-results", Release.V0_5_0),
 
-    private ReleasedData() {}
+    /** Of {@link UndoWriter}. */
+    UNDO("-undo", Release.V0_6_0),
 
-    /** The earlier releases that have timers, effects, idempotency keys, sharded services and backups. */
-    static List<Release> earlierWithServices() {
-        return Release.earlier().stream()
-                .filter(release -> release.isAtLeast(Release.V0_2_0))
+    /** Of {@link RepairsWriter}. */
+    REPAIRS("-repairs", Release.V0_6_0),
+
+    /** Of {@link HaltsWriter}. */
+    HALTS("-halts", Release.V0_6_0),
+
+    /** Of {@link StoppedClusterWriter}, with a subdirectory for each feature level that the release has added. */
+    STOPPED("-stopped", Release.V0_1_0);
+
+    private static final Path DIRECTORY = Path.of("src/test/released-data");
+
+    private final String suffix;
+    private final Release first;
+
+    ReleasedData(String suffix, Release first) {
+        this.suffix = suffix;
+        this.first = first;
+    }
+
+    static List<Path> archivesOf(Release release) {
+        return Stream.of(values())
+                .filter(data -> release.isAtLeast(data.first))
+                .map(data -> data.archive(release))
+                .distinct()
                 .toList();
     }
 
-    /** The releases that have entities and the generated HTTP API. */
-    static List<Release> withEntities() {
-        return List.copyOf(EnumSet.range(Release.V0_3_0, Release.NEWEST));
+    /** The lines of {@link Samples}, as the build that recorded the release has read them. */
+    static Path samplesOf(Release release) {
+        return DIRECTORY.resolve(release.version() + "-samples.txt");
     }
 
-    static List<Release> earlierWithEntities() {
-        return Release.earlier().stream().filter(withEntities()::contains).toList();
+    List<Release> releases() {
+        return List.copyOf(EnumSet.range(first, Release.NEWEST));
     }
 
-    /** The releases that have kinds, tables, answers, feeds and exports. */
-    static List<Release> withTables() {
-        return List.copyOf(EnumSet.range(Release.V0_4_0, Release.NEWEST));
+    List<Release> earlierReleases() {
+        return releases().stream().filter(release -> release != Release.NEWEST).toList();
     }
 
-    static List<Release> earlierWithTables() {
-        return Release.earlier().stream().filter(withTables()::contains).toList();
+    Path archive(Release release) {
+        return DIRECTORY.resolve(release.version() + suffix + ".zip");
     }
 
-    /** The releases that have logged results, partitions, atomic commands and archives. */
-    static List<Release> withResults() {
-        return List.copyOf(EnumSet.range(Release.V0_5_0, Release.NEWEST));
-    }
-
-    static void extract(Release release, Path directory) throws IOException {
-        extract(archive(release, ""), directory);
-    }
-
-    private static void extract(Path archive, Path directory) throws IOException {
-        assertThat(archive)
-                .as("Record the data: run ReleasedDataIT with -Dreleased-data.write.")
+    /** Extracts the data into a new subdirectory, and returns the directory that its writer has filled. */
+    Path extract(Release release, Path directory) throws IOException {
+        assertThat(archive(release))
+                .as("Record the data: run RecordReleaseIT with -Dreleased-data.write.")
                 .exists();
-        Zip.extract(archive, directory);
+        Path root = Files.createTempDirectory(directory, "released");
+        Zip.extract(archive(release), root);
+        return directoryIn(root);
     }
 
-    /** Returns the directory with the data of {@link ServicesWriter}. */
-    static Path extractServices(Release release, Path directory) throws IOException {
-        extract(release, directory);
-        return directory.resolve(SERVICES);
-    }
-
-    /** Returns the directory with the data of {@link EntitiesWriter}. */
-    static Path extractEntities(Release release, Path directory) throws IOException {
-        extract(archive(release, ENTITIES), directory.resolve("entities"));
-        return directory.resolve("entities");
-    }
-
-    /** Returns the directory with the data of {@link TablesWriter}. */
-    static Path extractTables(Release release, Path directory) throws IOException {
-        extract(archive(release, TABLES), directory.resolve("tables"));
-        return directory.resolve("tables");
-    }
-
-    /** Returns the directory with the data of {@link ResultsWriter}. */
-    static Path extractResults(Release release, Path directory) throws IOException {
-        extract(archive(release, RESULTS), directory.resolve("results"));
-        return directory.resolve("results");
-    }
-
-    /** Runs the writers of each archive that is missing. */
-    static void recordMissing(Path scratch) throws Exception {
-        for (Release release : Release.values()) {
-            if (!Files.exists(archive(release, ""))) {
-                Path data = scratch.resolve(release.version());
-                run(release, scratch, FixtureWriter.class, data);
-                if (release.isAtLeast(Release.V0_2_0)) {
-                    run(release, scratch, ServicesWriter.class, data.resolve(SERVICES));
-                }
-                Zip.create(data, archive(release, ""));
-            }
-        }
-        recordMissing(withEntities(), ENTITIES, EntitiesWriter.class, scratch);
-        recordMissing(withTables(), TABLES, TablesWriter.class, scratch);
-        recordMissing(withResults(), RESULTS, ResultsWriter.class, scratch);
-    }
-
-    private static void recordMissing(List<Release> releases, String suffix, Class<?> writer, Path scratch)
-            throws Exception {
-        for (Release release : releases) {
-            if (!Files.exists(archive(release, suffix))) {
-                Path data = scratch.resolve(release.version() + suffix);
-                run(release, scratch, writer, data);
-                deleteDiagnostics(data);
-                Zip.create(data, archive(release, suffix));
-            }
-        }
-    }
-
-    /** RocksDB never reads its file {@code LOG}, which names local paths. */
-    private static void deleteDiagnostics(Path data) throws IOException {
-        try (Stream<Path> files = Files.walk(data)) {
-            for (Path file : files.filter(path -> path.endsWith("LOG")).toList()) {
-                Files.delete(file);
-            }
-        }
-    }
-
-    private static Path archive(Release release, String suffix) {
-        return Path.of("src/test/released-data", release.version() + suffix + ".zip");
-    }
-
-    private static void run(Release release, Path scratch, Class<?> main, Path data) throws Exception {
-        ServerProcess.run(release.classPath(), scratch, main, Files.createDirectories(data));
+    Path directoryIn(Path root) {
+        return this == SERVICES ? root.resolve("services") : root;
     }
 }

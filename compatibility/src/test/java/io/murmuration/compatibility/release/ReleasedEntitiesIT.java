@@ -36,15 +36,23 @@ final class ReleasedEntitiesIT {
     @TempDir
     Path directory;
 
+    static List<Release> releases() {
+        return ReleasedData.ENTITIES.releases();
+    }
+
+    static List<Release> earlierReleases() {
+        return ReleasedData.ENTITIES.earlierReleases();
+    }
+
     @OnNewestRelease
     void finishesTheWorkInTheDataDirectories(Release release) throws Exception {
-        Path data = ReleasedData.extractEntities(release, directory);
+        Path data = ReleasedData.ENTITIES.extract(release, directory);
 
         requireFinished(data, data, EntitiesWriter.STORAGE);
     }
 
     @ParameterizedTest
-    @MethodSource("io.murmuration.compatibility.release.ReleasedData#earlierWithEntities")
+    @MethodSource("earlierReleases")
     @Tag("slow")
     void finishesTheWorkInTheDataDirectoriesOfEarlierReleases(Release release) throws Exception {
         finishesTheWorkInTheDataDirectories(release);
@@ -52,19 +60,19 @@ final class ReleasedEntitiesIT {
 
     /** {@link ReleasedTablesIT} converts those of the newest release. */
     @ParameterizedTest
-    @MethodSource("io.murmuration.compatibility.release.ReleasedData#earlierWithEntities")
+    @MethodSource("earlierReleases")
     @Tag("slow")
     void convertsTheTablesBetweenHeapAndDisk(Release release) throws Exception {
-        Path data = ReleasedData.extractEntities(release, directory);
+        Path data = ReleasedData.ENTITIES.extract(release, directory);
 
         requireFinished(data, data, ReopenedCluster.OTHER_STORAGE);
     }
 
     @ParameterizedTest
-    @MethodSource("io.murmuration.compatibility.release.ReleasedData#withEntities")
+    @MethodSource("releases")
     @Tag("slow")
     void finishesTheWorkInTheBackups(Release release) throws Exception {
-        Path backups = ReleasedData.extractEntities(release, directory).resolve(ServicesWriter.BACKUPS);
+        Path backups = ReleasedData.ENTITIES.extract(release, directory).resolve(ServicesWriter.BACKUPS);
         requireFinishedAfterRestore(backups, backups);
     }
 
@@ -72,7 +80,7 @@ final class ReleasedEntitiesIT {
     @Test
     @Tag("slow")
     void finishesTheWorkAfterAnExportAndImportOfTheBackups() throws Exception {
-        Path backups = ReleasedData.extractEntities(Release.V0_3_0, directory).resolve(ServicesWriter.BACKUPS);
+        Path backups = ReleasedData.ENTITIES.extract(Release.V0_3_0, directory).resolve(ServicesWriter.BACKUPS);
         Path imported = Files.createDirectory(directory.resolve("imported"));
         Path export = directory.resolve("export");
         String definition = "--definition=" + Card.class.getName() + ".machine";
@@ -93,7 +101,7 @@ final class ReleasedEntitiesIT {
     @Test
     @Tag("slow")
     void failsIfANodeCannotReadATableThatItsPeersCanReplace() throws Exception {
-        Path data = ReleasedData.extractEntities(Release.NEWEST, directory);
+        Path data = ReleasedData.ENTITIES.extract(Release.NEWEST, directory);
         Files.move(data.resolve("n3/tables").resolve(Card.GROUP), directory.resolve("elsewhere"));
 
         assertThatThrownBy(() -> requireFinished(data, data, EntitiesWriter.STORAGE))

@@ -43,20 +43,27 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("extended")
 @Tag("parallel")
 final class ReleasedResultsIT {
-    private static final String RELEASES = "io.murmuration.compatibility.release.ReleasedData#withResults";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final List<String> ROUNDS = List.of(KEPT, UNDONE, TAIL);
 
     @TempDir
     Path directory;
 
+    static List<Release> releases() {
+        return ReleasedData.RESULTS.releases();
+    }
+
+    static List<Release> earlierReleases() {
+        return ReleasedData.RESULTS.earlierReleases();
+    }
+
     /** The other tests would also pass with data that lacks these entries. */
     @ParameterizedTest
-    @MethodSource(RELEASES)
+    @MethodSource("releases")
     void eachJournalHasDeltasCallsCallersAndHeldTimers(Release release) throws Exception {
-        Path data = ReleasedData.extractResults(release, directory);
+        Path data = ReleasedData.RESULTS.extract(release, directory);
         for (String node : NAMES) {
-            List<Payload> log = ReleasedDataIT.payloadsOf(data.resolve(node));
+            List<Payload> log = Journals.payloadsOf(data.resolve(node));
 
             assertThat(resultsOf(log, "deposit " + TAIL))
                     .hasSameSizeAs(TENANTS)
@@ -75,36 +82,34 @@ final class ReleasedResultsIT {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(RELEASES)
+    @OnNewestRelease
     void finishesTheWorkInTheDataDirectories(Release release) throws Exception {
-        Path data = ReleasedData.extractResults(release, directory);
+        Path data = ReleasedData.RESULTS.extract(release, directory);
 
         requireFinished(data, TreasuryRecording.read(data, TAIL), EntitiesWriter.STORAGE);
     }
 
     @ParameterizedTest
-    @MethodSource(RELEASES)
+    @MethodSource("releases")
     @Tag("slow")
     void convertsTheTablesBetweenHeapAndDisk(Release release) throws Exception {
-        Path data = ReleasedData.extractResults(release, directory);
+        Path data = ReleasedData.RESULTS.extract(release, directory);
 
         requireFinished(data, TreasuryRecording.read(data, TAIL), ReopenedCluster.OTHER_STORAGE);
     }
 
-    @ParameterizedTest
-    @MethodSource(RELEASES)
+    @OnNewestRelease
     void finishesTheWorkInTheBackupThatTheReleaseHasRestored(Release release) throws Exception {
-        Path data = ReleasedData.extractResults(release, directory);
+        Path data = ReleasedData.RESULTS.extract(release, directory);
 
         requireFinishedAfterRestore(data.resolve(BACKUP), TreasuryRecording.read(data, KEPT));
     }
 
     @ParameterizedTest
-    @MethodSource(RELEASES)
+    @MethodSource("releases")
     void refusesAReleaseThatDoesNotFitTheStoredSchema(Release release) throws Exception {
         String check = "check-release "
-                + ReleasedData.extractResults(release, directory).resolve(BACKUP) + " ";
+                + ReleasedData.RESULTS.extract(release, directory).resolve(BACKUP) + " ";
 
         ToolRun.of(check + ResultsWriter.DEFINITION).succeeds();
         ToolRun refused = ToolRun.of(check + "--definition=" + Treasury.class.getName() + ".withoutTable");
@@ -113,9 +118,9 @@ final class ReleasedResultsIT {
     }
 
     @ParameterizedTest
-    @MethodSource(RELEASES)
+    @MethodSource("releases")
     void listsBothTimelinesLikeTheRelease(Release release) throws Exception {
-        Path data = ReleasedData.extractResults(release, directory);
+        Path data = ReleasedData.RESULTS.extract(release, directory);
 
         assertThat(ArchiveListing.of(data.resolve(ARCHIVE)))
                 .isEqualTo(Files.readAllLines(data.resolve(ArchiveListing.FILE)))
@@ -125,9 +130,9 @@ final class ReleasedResultsIT {
     }
 
     @ParameterizedTest
-    @MethodSource(RELEASES)
+    @MethodSource("releases")
     void restoresBothTimelinesLikeTheRelease(Release release) throws Exception {
-        Path data = ReleasedData.extractResults(release, directory);
+        Path data = ReleasedData.RESULTS.extract(release, directory);
         for (String round : ROUNDS) {
             assertThat(TablesWriter.comparable(ResultsWriter.exportAt(data, round, directory)))
                     .isEqualTo(TablesWriter.comparable(data.resolve(round + TablesWriter.EXPORT)));
@@ -136,15 +141,23 @@ final class ReleasedResultsIT {
     }
 
     @ParameterizedTest
-    @MethodSource(RELEASES)
+    @MethodSource("releases")
     @Tag("slow")
     void finishesTheWorkAtTheEndOfEachTimeline(Release release) throws Exception {
-        Path data = ReleasedData.extractResults(release, directory);
+        Path data = ReleasedData.RESULTS.extract(release, directory);
         for (String round : List.of(UNDONE, TAIL)) {
             requireFinishedAfterRestore(
                     ResultsWriter.restoreAt(data, round, directory.resolve(round)),
                     TreasuryRecording.read(data, round));
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("earlierReleases")
+    @Tag("slow")
+    void finishesTheWorkOfEarlierReleases(Release release) throws Exception {
+        finishesTheWorkInTheDataDirectories(release);
+        finishesTheWorkInTheBackupThatTheReleaseHasRestored(release);
     }
 
     /** The entries of the clients' commands that contain a text. */

@@ -56,6 +56,10 @@ final class ReleasedServicesIT {
 
     private FixtureCluster cluster;
 
+    static List<Release> earlierReleases() {
+        return ReleasedData.SERVICES.earlierReleases();
+    }
+
     @AfterEach
     void stop() {
         if (cluster != null) {
@@ -65,7 +69,7 @@ final class ReleasedServicesIT {
 
     @OnNewestRelease
     void finishesTheWorkInTheDataDirectories(Release release) throws Exception {
-        Path data = ReleasedData.extractServices(release, directory);
+        Path data = ReleasedData.SERVICES.extract(release, directory);
         start(data);
         GroupClient group = startGroup(2);
         ShardedService service = startService();
@@ -92,7 +96,7 @@ final class ReleasedServicesIT {
 
     @OnNewestRelease
     void finishesTheWorkInTheBackups(Release release) throws Exception {
-        Path backups = ReleasedData.extractServices(release, directory).resolve(ServicesWriter.BACKUPS);
+        Path backups = ReleasedData.SERVICES.extract(release, directory).resolve(ServicesWriter.BACKUPS);
         Path data = Files.createDirectory(directory.resolve("restored"));
         for (String node : NAMES) {
             murmuration(
@@ -117,14 +121,14 @@ final class ReleasedServicesIT {
     }
 
     @ParameterizedTest
-    @MethodSource(ReleasedData.EARLIER_WITH_SERVICES)
+    @MethodSource("earlierReleases")
     @Tag("slow")
     void finishesTheWorkInTheDataDirectoriesOfEarlierReleases(Release release) throws Exception {
         finishesTheWorkInTheDataDirectories(release);
     }
 
     @ParameterizedTest
-    @MethodSource(ReleasedData.EARLIER_WITH_SERVICES)
+    @MethodSource("earlierReleases")
     @Tag("slow")
     void finishesTheWorkInTheBackupsOfEarlierReleases(Release release) throws Exception {
         finishesTheWorkInTheBackups(release);

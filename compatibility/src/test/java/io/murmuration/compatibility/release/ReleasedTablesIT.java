@@ -52,7 +52,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("extended")
 @Tag("parallel")
 final class ReleasedTablesIT {
-    private static final String EARLIER = "io.murmuration.compatibility.release.ReleasedData#earlierWithTables";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** Holds the pending requests and answers back until the state has been compared. */
@@ -74,27 +73,35 @@ final class ReleasedTablesIT {
             Projection projection,
             List<Object> handled) {}
 
+    static List<Release> releases() {
+        return ReleasedData.TABLES.releases();
+    }
+
+    static List<Release> earlierReleases() {
+        return ReleasedData.TABLES.earlierReleases();
+    }
+
     @OnNewestRelease
     void continuesFromTheDataDirectories(Release release) throws Exception {
-        requireContinued(ReleasedData.extractTables(release, directory), EntitiesWriter.STORAGE);
+        requireContinued(ReleasedData.TABLES.extract(release, directory), EntitiesWriter.STORAGE);
     }
 
     @ParameterizedTest
-    @MethodSource(EARLIER)
+    @MethodSource("earlierReleases")
     @Tag("slow")
     void continuesFromTheDataDirectoriesOfEarlierReleases(Release release) throws Exception {
         continuesFromTheDataDirectories(release);
     }
 
     @ParameterizedTest
-    @MethodSource(ReleasedData.WITH_TABLES)
+    @MethodSource("releases")
     @Tag("slow")
     void convertsTheTablesBetweenHeapAndDisk(Release release) throws Exception {
-        requireContinued(ReleasedData.extractTables(release, directory), ReopenedCluster.OTHER_STORAGE);
+        requireContinued(ReleasedData.TABLES.extract(release, directory), ReopenedCluster.OTHER_STORAGE);
     }
 
     @ParameterizedTest
-    @MethodSource(EARLIER)
+    @MethodSource("earlierReleases")
     @Tag("slow")
     void exportsAndImportsLikeEarlierReleases(Release release) throws Exception {
         exportsAndImportsLikeTheRelease(release);
@@ -102,7 +109,7 @@ final class ReleasedTablesIT {
 
     @OnNewestRelease
     void exportsAndImportsLikeTheRelease(Release release) throws Exception {
-        Path backups = ReleasedData.extractTables(release, directory).resolve(ServicesWriter.BACKUPS);
+        Path backups = ReleasedData.TABLES.extract(release, directory).resolve(ServicesWriter.BACKUPS);
         TablesWriter.EXPORTED.forEach((name, definition) -> {
             Path released = backups.resolve(name + TablesWriter.EXPORT);
             Path export = directory.resolve(name + TablesWriter.EXPORT);
@@ -154,21 +161,21 @@ final class ReleasedTablesIT {
     }
 
     @ParameterizedTest
-    @MethodSource(ReleasedData.WITH_TABLES)
+    @MethodSource("releases")
     @Tag("slow")
     void continuesFromTheBackups(Release release) throws Exception {
         requireContinuedAfterRestore(release, false);
     }
 
     @ParameterizedTest
-    @MethodSource(ReleasedData.WITH_TABLES)
+    @MethodSource("releases")
     @Tag("slow")
     void continuesFromTheExports(Release release) throws Exception {
         requireContinuedAfterRestore(release, true);
     }
 
     private void requireContinuedAfterRestore(Release release, boolean imported) throws Exception {
-        Path backups = ReleasedData.extractTables(release, directory).resolve(ServicesWriter.BACKUPS);
+        Path backups = ReleasedData.TABLES.extract(release, directory).resolve(ServicesWriter.BACKUPS);
         if (imported) {
             TablesWriter.EXPORTED.forEach((name, definition) -> murmuration(
                     "import",

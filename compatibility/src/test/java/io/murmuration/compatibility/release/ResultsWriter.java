@@ -15,7 +15,6 @@ import io.murmuration.PendingWork;
 import io.murmuration.PendingWork.TimerState;
 import io.murmuration.Replica;
 import io.murmuration.compatibility.release.Treasury.Book;
-import io.murmuration.data.archive.Archive;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -202,18 +201,8 @@ final class ResultsWriter {
                 .write(output, round);
     }
 
-    /** Returns a restorable time that follows all earlier commands, and precedes all later ones. */
     private Instant awaitArchived() {
-        awaitRestorable(Instant.now());
-        Instant time = Instant.ofEpochMilli(System.currentTimeMillis());
-        awaitRestorable(time.plusMillis(1));
-        return time;
-    }
-
-    private void awaitRestorable(Instant time) {
-        await().ignoreExceptions()
-                .until(() -> Archive.read(output.resolve(ARCHIVE), progress -> {}).intervals().stream()
-                        .anyMatch(interval -> !interval.until().isBefore(time)));
+        return ArchiveListing.awaitRestorableTime(output.resolve(ARCHIVE));
     }
 
     private void stopArchiver() throws InterruptedException {
