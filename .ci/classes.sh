@@ -34,9 +34,7 @@ test_files() {
 
 # Prints the files that have tests with a tag.
 files_with_tag() {
-    local pattern="Tag\\(\"$1\"\\)"
-    [[ $1 != slow ]] || pattern+='|OnEarlierReleases'
-    test_files | xargs grep -lE "^ *@($pattern)"
+    test_files | xargs grep -lE "^ *@Tag\(\"$1\"\)"
 }
 
 # Prints the files whose tests all run in the README's command.

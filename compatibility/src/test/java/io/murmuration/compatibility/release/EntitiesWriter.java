@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Writes the data of three nodes with tables of {@link Card}s, their backups, and the {@link CardsRecording}s of both,
- * into the directory named by its argument. It runs on the classes of a release since 0.3.0, and ends as in a crash.
+ * into the directory named by its argument. It runs on the classes of the newest release, and ends as in a crash.
  *
  * <p>The round "snapshot" is in the backups and in each replica's snapshot. The round "tail" is only in the logs. Each
  * changes and deletes entities of the round before it.

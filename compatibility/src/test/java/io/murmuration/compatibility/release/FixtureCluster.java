@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** Nodes in this JVM that form a Pekko cluster, on this build or on a release since 0.2.0. */
+/** Nodes in this JVM that form a Pekko cluster, on this build or on the newest release. */
 final class FixtureCluster implements AutoCloseable {
     private final Map<String, MurmurationNode> nodes = new TreeMap<>();
     private final Function<String, MurmurationNode> starter;

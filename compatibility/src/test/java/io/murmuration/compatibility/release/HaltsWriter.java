@@ -23,7 +23,7 @@ import org.awaitility.Awaitility;
 
 /**
  * Writes the data of three nodes whose replicas have halted after an operator's mistakes, into the directory named by
- * its argument. It runs on the classes of a release since 0.6.0.
+ * its argument. It runs on the classes of the newest release.
  */
 final class HaltsWriter {
     /** n2 has been put back to an older copy, so n1 and n3 have acknowledged different commands. All have halted. */

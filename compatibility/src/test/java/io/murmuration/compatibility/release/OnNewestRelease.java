@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs a test with the newest {@link Release}. A test {@link OnEarlierReleases} calls it for the others. */
+/** Runs a test with the newest {@link Release}. A slow test calls it for the others. */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @ParameterizedTest

@@ -117,10 +117,6 @@ enum Release {
         return List.of(NEWEST);
     }
 
-    static List<Release> earlier() {
-        return Stream.of(values()).filter(release -> release != NEWEST).toList();
-    }
-
     private MatchResult row() {
         return Objects.requireNonNull(rows().get(version()), () -> TABLE + " has no row for " + version());
     }

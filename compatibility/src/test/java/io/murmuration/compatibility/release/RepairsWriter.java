@@ -26,7 +26,7 @@ import org.awaitility.Awaitility;
 
 /**
  * Writes the data of one node whose {@link Workshop} has failed and been repaired in each way that the log records, and
- * its notes, into the directory named by its argument. It runs on the classes of a release since 0.6.0.
+ * its notes, into the directory named by its argument. It runs on the classes of the newest release.
  *
  * <p>Each stage continues in a copy of the previous one, because it may compact the log.
  */

@@ -28,8 +28,8 @@ import org.awaitility.Awaitility;
 
 /**
  * Writes the data of three nodes with a {@link Treasury}, its archive, a backup from that, and the
- * {@link TreasuryRecording}s, into the directory named by its argument. It runs on the classes of a release since
- * 0.5.0, and ends as in a crash.
+ * {@link TreasuryRecording}s, into the directory named by its argument. It runs on the classes of the newest release,
+ * and ends as in a crash.
  *
  * <p>The rounds {@link #KEPT} and {@link #UNDONE} run in another cluster, whose faulty fold sets work aside. They are
  * the archive's first timeline. The three nodes are restored to the time between them, and hold their timers and

@@ -39,7 +39,7 @@ import org.awaitility.Awaitility;
 
 /**
  * Writes the data of three nodes with unfinished work, their backups, and the {@link Recording}s of both, into the
- * directory named by its argument. It runs on the classes of a release since 0.2.0, and ends as in a crash.
+ * directory named by its argument. It runs on the classes of the newest release, and ends as in a crash.
  *
  * <p>The work of the round "snapshot" is in the backups and in each replica's snapshot. That of the round "tail" is
  * only in the logs.

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Group;
-import io.murmuration.Membership;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.Status;
@@ -15,7 +14,6 @@ import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.bootstrap.NodeConfig;
 import io.murmuration.compatibility.release.Diary.Plan;
 import io.murmuration.compatibility.release.Diary.Write;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Command;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,13 +33,10 @@ import org.awaitility.Awaitility;
 
 /**
  * Writes the data of three nodes with each {@link StoppedGroup}, and their {@link DiaryRecording}s. The arguments are
- * the directory and the feature level. It runs on the classes of a release.
+ * the directory and the feature level. It runs on the classes of the newest release.
  */
 final class StoppedClusterWriter {
     static final String STORAGE = "-Dmurmuration.entities.storage=heap";
-
-    /** The command that n3 folds differently in {@link StoppedGroup#DIFFERING}. */
-    static final Write DIVERGING = new Write("diverging");
 
     private final Map<String, MurmurationNode> nodes;
     private final StoppedGroup group;
@@ -87,10 +82,8 @@ final class StoppedClusterWriter {
 
     private StoppedGroup write(Path data) throws IOException {
         start("n1", "n2", "n3");
-        if (level > FeatureLevel.BASE) {
-            await().until(() ->
-                    running.keySet().stream().allMatch(node -> status(node).featureLevel() == level));
-        }
+        await().until(() ->
+                running.keySet().stream().allMatch(node -> status(node).featureLevel() == level));
         lead("n1");
         acknowledge("n1", "on all");
         switch (group) {
@@ -98,7 +91,7 @@ final class StoppedClusterWriter {
             case LAGGING -> writeLagging();
             case JOINT -> writeJoint();
             case JOINT_ON_LEADER -> writeJointOnLeader();
-            case DIFFERING -> writeDiffering();
+            case DIFFERING -> throw new IllegalArgumentException("Entities cannot differ at level " + level + ".");
         }
         assertThat(committed.texts()).containsAll(acknowledged);
         assertThat(unacknowledged.values())
@@ -137,10 +130,6 @@ final class StoppedClusterWriter {
         beginRemoval("n2");
         await().until(() -> status("n2").durable() == status("n1").last());
         stop("n2");
-        // From this level on, the commands would wait for the configuration to commit.
-        if (level < FeatureLevel.MANAGED_STATE) {
-            append("n1", "only on n1");
-        }
         stop("n1");
     }
 
@@ -151,34 +140,13 @@ final class StoppedClusterWriter {
         stop("n1");
     }
 
-    private void writeDiffering() {
-        join(running.get("n1").ask(DIVERGING));
-        acknowledged.add(DIVERGING.text());
-        readOnAll("n1");
-        assertThat(group.read(running.get("n3"))).isNotEqualTo(committed);
-        snapshot();
-        stop("n3");
-        acknowledge("n1", "without n3");
-        stop("n2");
-        append("n1", "only on n1");
-        stop("n1");
-    }
-
     private void start(String... names) {
-        Stream.of(names).forEach(name -> running.put(name, nodes.get(name).start(definition(name))));
+        Stream.of(names).forEach(name -> running.put(name, nodes.get(name).start(definition())));
     }
 
     /** No effect is ever delivered. */
-    private Group<?> definition(String node) {
-        if (group.hasEntities()) {
-            return DiaryGroups.entities(
-                    group.group(),
-                    errand -> new CompletableFuture<>(),
-                    write -> node.equals("n3") && write.equals(DIVERGING) ? new Write("diverged") : write);
-        }
-        return level >= FeatureLevel.MANAGED_STATE
-                ? DiaryGroups.plain(group.group(), errand -> new CompletableFuture<>())
-                : DiaryGroups.withoutPlans(group.group());
+    private Group<?> definition() {
+        return group.definition(_ -> new CompletableFuture<>());
     }
 
     private void stop(String... names) {
@@ -190,23 +158,19 @@ final class StoppedClusterWriter {
 
     private void lead(String node) {
         await().ignoreExceptions().until(() -> {
-            join((CompletionStage<?>) callReleased(node, "transferLeadership", node));
+            join(running.get(node).admin().transferLeadership(node, TIMEOUT));
             return status(node).role().equals("leader");
         });
     }
 
     /** The leader accepts the change because it has just heard from the stopped members. */
     private void beginRemoval(String node) {
-        ((Membership) callReleased("n1", "members")).remove(node);
+        running.get("n1").admin().members().remove(node);
         await().until(() -> status("n1"), now -> !now.outgoing().isEmpty() && now.durable() == now.last());
     }
 
     private void snapshot() {
-        running.forEach((node, replica) -> {
-            long applied = status(node).applied();
-            callReleased(node, "requestSnapshot");
-            await().until(() -> status(node).snapshot() >= applied);
-        });
+        running.values().forEach(replica -> join(replica.admin().snapshot(TIMEOUT)));
     }
 
     private void acknowledge(String leader, String round) {
@@ -239,21 +203,9 @@ final class StoppedClusterWriter {
     private Map<String, Command<?>> commands(String round) {
         Map<String, Command<?>> commands = new TreeMap<>();
         Stream.of(round + " 1", round + " 3").forEach(text -> commands.put(text, new Write(text)));
-        if (level >= FeatureLevel.MANAGED_STATE) {
-            plans.add(round + " 2");
-            commands.put(round + " 2", new Plan(round + " 2"));
-        }
+        plans.add(round + " 2");
+        commands.put(round + " 2", new Plan(round + " 2"));
         return commands;
-    }
-
-    /** Releases before 0.3.0 lack {@link Replica#admin}, and this build lacks the methods that it has replaced. */
-    private Object callReleased(String node, String method, Object... arguments) {
-        Class<?>[] types = Stream.of(arguments).map(Object::getClass).toArray(Class<?>[]::new);
-        try {
-            return Replica.class.getMethod(method, types).invoke(running.get(node), arguments);
-        } catch (ReflectiveOperationException failure) {
-            throw new IllegalStateException(failure);
-        }
     }
 
     private Status status(String node) {

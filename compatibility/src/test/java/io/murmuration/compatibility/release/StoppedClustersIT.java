@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.murmuration.Group;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
 import io.murmuration.Status;
@@ -21,7 +20,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AutoClose;
@@ -93,7 +91,7 @@ final class StoppedClustersIT {
 
         start(NAMES.stream().filter(node -> !start.first.contains(node)).toList());
         if (recordings.containsKey(StoppedGroup.DIFFERING)) {
-            requireRefusalsUntilReseeded(level);
+            requireRefusalsUntilReseeded();
         }
         recordings.keySet().forEach(group -> plan(group, "with all"));
         for (StoppedGroup group : recordings.keySet()) {
@@ -126,16 +124,11 @@ final class StoppedClustersIT {
 
     private void start(List<String> names) {
         for (MurmurationNode node : names.stream().map(cluster::start).toList()) {
-            for (StoppedGroup group : recordings.keySet()) {
-                Group<?> definition = group.hasEntities()
-                        ? DiaryGroups.entities(group.group(), Errand::run, UnaryOperator.identity())
-                        : DiaryGroups.plain(group.group(), Errand::run);
-                node.start(definition);
-            }
+            recordings.keySet().forEach(group -> node.start(group.definition(Errand::run)));
         }
     }
 
-    private void requireRefusalsUntilReseeded(int level) {
+    private void requireRefusalsUntilReseeded() {
         List<Replica<?>> replicas = cluster.replicas(StoppedGroup.DIFFERING.group());
         eventually()
                 .untilAsserted(() -> assertThat(replicas.stream()
@@ -145,7 +138,7 @@ final class StoppedClustersIT {
 
         assertThatThrownBy(() -> join(replicas.getFirst().ask(new Diary.Write("refused"), Duration.ofSeconds(1))))
                 .hasCauseInstanceOf(NotAppliedException.class);
-        assertThat(replicas).allMatch(replica -> join(replica.status()).featureLevel() <= Math.max(level, 6));
+        assertThat(replicas).allMatch(replica -> join(replica.status()).featureLevel() <= FeatureLevel.CHECKED_REPLAY);
         replicas.getLast().admin().reseed();
     }
 

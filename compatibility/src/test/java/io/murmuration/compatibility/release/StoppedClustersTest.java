@@ -78,7 +78,7 @@ final class StoppedClustersTest {
             case JOINT -> assertThat(joint).containsExactly(true, true, false);
             case JOINT_ON_LEADER -> assertThat(joint).containsExactly(true, false, false);
             case DIFFERING ->
-                assertThat(n3.entryWith(StoppedClusterWriter.DIVERGING.text()))
+                assertThat(n3.entryWith("diverging"))
                         .as("the command that n3 would fold correctly if it replayed it")
                         .isEmpty();
         }

@@ -2,10 +2,13 @@ package io.murmuration.compatibility.release;
 
 import static io.murmuration.compatibility.release.FixtureNode.join;
 
+import io.murmuration.Group;
 import io.murmuration.Replica;
 import io.murmuration.core.model.FeatureLevel;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The groups of a stopped cluster. In each, n1 has led, and ends with entries that it could not commit. */
@@ -52,6 +55,10 @@ enum StoppedGroup {
 
     boolean hasEntities() {
         return this == ENTITIES || this == DIFFERING;
+    }
+
+    Group<?> definition(Function<Diary.Errand, CompletionStage<?>> handler) {
+        return hasEntities() ? DiaryGroups.entities(group(), handler) : DiaryGroups.plain(group(), handler);
     }
 
     /** Whether the group serves while only these two nodes run. */

@@ -6,8 +6,8 @@ import static io.murmuration.compatibility.release.FixtureNode.TIMEOUT;
 import static io.murmuration.compatibility.release.FixtureNode.join;
 import static org.awaitility.Awaitility.await;
 
+import io.murmuration.Finding;
 import io.murmuration.GroupClient;
-import io.murmuration.PendingWork;
 import io.murmuration.Replica;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
@@ -26,8 +26,8 @@ import org.awaitility.Awaitility;
 
 /**
  * Writes the data of three nodes with a {@link Turnstile} and four {@link Library libraries}, with backups, exports and
- * the {@link LibraryRecording}s, into the directory named by its argument. It runs on the classes of a release since
- * 0.4.0, and crashes while it builds an index.
+ * the {@link LibraryRecording}s, into the directory named by its argument. It runs on the classes of the newest
+ * release, and crashes while it builds an index.
  *
  * <p>The round "origin" runs in another cluster, whose service is then restored, imported and resharded. The round
  * "snapshot" is in the backups and snapshots, except that the resharded service keeps the snapshots that the tool has
@@ -114,7 +114,7 @@ final class TablesWriter {
         LibraryScript turnstile = new LibraryScript(cluster, node -> node.start(Turnstile.group()));
         List<LibraryScript> scripts = List.of(library, imported, resharded, branch, turnstile);
         Replica<?> building = building(library.client);
-        await().until(() -> isSetAside(building) || isBlocked(building));
+        await().until(() -> isBlocked(building));
         // The next event trims this one.
         join(turnstile.client.ask(new Turnstile.Visit("x".repeat(Turnstile.FEED_BYTES))));
         createAndDelete(branch.client, "deleted-before-the-purge");
@@ -141,9 +141,6 @@ final class TablesWriter {
         // Makes every replica apply the tail.
         scripts.stream().flatMap(this::replicas).forEach(replica -> join(replica.read(state -> true)));
         recorded = true;
-        if (isSetAside(building)) {
-            join(building.admin().pendingWork().retryTimers(TIMEOUT));
-        }
     }
 
     /** A replica of the shard whose index is unfinished. */
@@ -152,16 +149,10 @@ final class TablesWriter {
         return cluster.replicas(service.groupName(service.shardOf(COLLECTOR))).get(0);
     }
 
-    /** In 0.4.0, a build is a timer, which needs a retry after a failure. */
-    private static boolean isSetAside(Replica<?> building) {
-        return join(building.admin().pendingWork().timers(null, 1)).items().stream()
-                .anyMatch(timer -> timer.state() == PendingWork.TimerState.SET_ASIDE);
-    }
-
-    /** In later releases, a blocked build continues by itself. 0.4.0 lacks this constant. */
+    /** A blocked build continues by itself. */
     private static boolean isBlocked(Replica<?> building) {
         return join(building.explain()).findings().stream()
-                .anyMatch(finding -> finding.kind().name().equals("INDEX_BLOCKED"));
+                .anyMatch(finding -> finding.kind() == Finding.Kind.INDEX_BLOCKED);
     }
 
     /** Stops the build after one step, which the snapshots hold, and crashes after another, which is logged. */

@@ -26,7 +26,7 @@ import org.awaitility.Awaitility;
 
 /**
  * Writes the data of one node with the {@link Billing} service, its archive, the backup of an undo, and the
- * {@link BillingRecording}s, into the directory named by its argument. It runs on the classes of a release since 0.6.0,
+ * {@link BillingRecording}s, into the directory named by its argument. It runs on the classes of the newest release,
  * and ends as in a crash.
  *
  * <p>Another node fires timers and delivers their effects, and is undone to the time {@link #BEFORE} them. The recorded
