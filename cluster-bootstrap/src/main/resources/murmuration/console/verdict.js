@@ -41,7 +41,7 @@ export function verdict({nodes, reference}) {
   return {tone: 'warn', sentence: `${agreed}, but ${reported}.`};
 }
 
-/** A node that does not answer the console, perhaps because it runs an older release, may still answer the leader. */
+/** A node that does not answer the console may still answer the leader. */
 function backs({name, view, stale}, reference) {
   if (!stale) return view.leader === reference.view.leader && view.term === reference.view.term;
   const {role, hears, quiescent} = reference.view;

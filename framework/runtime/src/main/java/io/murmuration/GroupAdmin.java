@@ -29,7 +29,7 @@ public interface GroupAdmin {
      *
      * @param timeout how long to wait; must be positive
      * @return what can still hold such data, once every member is done. Fails with a {@link DeclinedException} that
-     *     names the members that have failed or are not done in time, and also below feature level 6
+     *     names the members that have failed or are not done in time
      */
     CompletionStage<PurgeResult> purge(Duration timeout);
 }

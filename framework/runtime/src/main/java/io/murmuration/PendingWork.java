@@ -9,9 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets an operator see and unblock a group's timers and effects, and rebuild its indices. Thread-safe.
  *
- * <p>Lists show this node's replica and need no quorum. Changes go through the log, need feature level 5, and take
- * effect at most once for each call. They fail like a command, or with {@link DeclinedException} if there is nothing to
- * change.
+ * <p>Lists show this node's replica and need no quorum. Changes go through the log and take effect at most once for
+ * each call. They fail like a command, or with {@link DeclinedException} if there is nothing to change.
  */
 public interface PendingWork {
     /** The largest page. */
@@ -84,7 +83,7 @@ public interface PendingWork {
 
     /**
      * Builds an index again from its rows, in the background. Writes continue, and reads of the index fail until it is
-     * complete. Needs feature level 7. In a sharded service, this concerns one shard.
+     * complete. In a sharded service, this concerns one shard.
      *
      * @param index the index as {@link Replica#explain} names it, such as {@code orders.status}
      * @param timeout how long to wait

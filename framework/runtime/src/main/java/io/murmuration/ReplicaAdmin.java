@@ -84,7 +84,7 @@ public interface ReplicaAdmin extends GroupAdmin {
      *
      * @param timeout how long to wait for the commit
      * @return a stage that completes when this node's data is erased. It fails like a {@linkplain #members() membership
-     *     change}, and with a {@link DeclinedException} until feature level 2 is active
+     *     change}
      */
     CompletionStage<Void> deleteGroup(Duration timeout);
 }

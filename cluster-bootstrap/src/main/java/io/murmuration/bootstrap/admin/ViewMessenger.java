@@ -26,9 +26,8 @@ import org.slf4j.LoggerFactory;
  * Exchanges views with the same actor on other nodes, through Pekko remoting. It also greets each member of this node's
  * groups once, so that both know the other's management URL before remoting between them fails.
  *
- * <p>Messages are JSON in a String, for which every build has a serializer, so an older build merely does not answer.
- * Each has a {@code type} ({@code hello}, {@code welcome}, {@code ask} or {@code answer}) and the sender's name and
- * URL.
+ * <p>Messages are JSON in a String, for which every build has a serializer. Each has a {@code type} ({@code hello},
+ * {@code welcome}, {@code ask} or {@code answer}) and the sender's name and URL.
  */
 final class ViewMessenger extends AbstractActorWithTimers {
     static final String NAME = "murmuration-views";

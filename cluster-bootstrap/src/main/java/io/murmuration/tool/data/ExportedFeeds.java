@@ -32,7 +32,7 @@ final class ExportedFeeds {
         sink.accept(shard, item, origin);
     }
 
-    /** Takes the last line, which has the end of each feed unless the export is from 0.4.0 or its level. */
+    /** Takes the last line, which has the end of each feed unless the export has the fields of 0.4.0. */
     void finish(ExportLine line, int shards, long origin) throws IOException {
         for (int shard = 0; shard < shards; shard++) {
             String field = "meta.feedEnds." + shard;

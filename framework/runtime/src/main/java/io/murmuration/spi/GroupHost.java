@@ -74,8 +74,8 @@ public interface GroupHost {
 
     /**
      * Stops this node's replica of a group, if it is running, and erases its data. The group continues on its other
-     * members. After a later {@link Murmuration#start}, the replica waits to be added as a new member; from feature
-     * level 2 on, it never bootstraps. To delete the whole group, call {@link io.murmuration.ReplicaAdmin#deleteGroup}.
+     * members. After a later {@link Murmuration#start}, the replica waits to be added as a new member, and never
+     * bootstraps. To delete the whole group, call {@link io.murmuration.ReplicaAdmin#deleteGroup}.
      *
      * @param group the group's name
      * @param force whether to erase even a member. To the group that is a lost disk, so doing it on a majority of the

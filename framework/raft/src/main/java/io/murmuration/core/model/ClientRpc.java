@@ -127,7 +127,7 @@ public sealed interface ClientRpc extends Rpc {
             return refusal == Refusal.UNKNOWN_TYPE && leader == null;
         }
 
-        /** Asks for the {@link Deadlines} of queued commands. It names no message, so an older Gateway ignores it. */
+        /** Asks for the {@link Deadlines} of queued commands. It names no message. */
         public static Refused askingForDeadlines(UUID gatewayId, List<Long> sequences) {
             return new Refused(gatewayId, 0, sequences, Refusal.OVERLOADED, null, false);
         }
@@ -141,7 +141,7 @@ public sealed interface ClientRpc extends Rpc {
     /**
      * Lets the leader refuse queued commands that it cannot answer in time. Sent to a Log that has asked for it.
      *
-     * @param missedTimeoutMillis always 0; only release 0.5.0 uses it
+     * @param missedTimeoutMillis always 0, and ignored
      */
     record Deadlines(UUID gatewayId, long missedTimeoutMillis, List<TimeLeft> commands) implements ClientRpc {
         public Deadlines {
@@ -250,7 +250,7 @@ public sealed interface ClientRpc extends Rpc {
     record ReadIndex(UUID gatewayId, long id) implements ClientRpc {
         /**
          * An id that tells the leader that callers on the sender's node wait for new states. The sender ignores the
-         * response, and an older leader sees an ordinary request.
+         * response.
          */
         public static final long WAITERS = 1L << 48;
     }
@@ -285,10 +285,7 @@ public sealed interface ClientRpc extends Rpc {
     record Query(UUID gatewayId, long id, Encoded query, long timeoutMillis) implements ClientRpc {
         private static final Encoded NOTHING = new Encoded(0, "", new byte[0]);
 
-        /**
-         * Asks the node not to run the query with this id. A node of 0.5.0 drops it as a duplicate, or declines it
-         * because it cannot be decoded.
-         */
+        /** Asks the node not to run the query with this id. */
         public static Query cancelling(UUID gatewayId, long id) {
             return new Query(gatewayId, id, NOTHING, 0);
         }
@@ -316,8 +313,8 @@ public sealed interface ClientRpc extends Rpc {
      */
     record QueryRefused(UUID gatewayId, long id, Refusal refusal, String why) implements ClientRpc {
         /**
-         * Says that the function of the query with this id is running on the sender, which repeats this meanwhile. A
-         * node of 0.5.0 ignores it, because none of its queries has a negative id.
+         * Says that the function of the query with this id is running on the sender, which repeats this meanwhile. The
+         * negated id marks that.
          */
         public static QueryRefused running(UUID gatewayId, long id) {
             return new QueryRefused(gatewayId, -id, Refusal.CLOSED, "");

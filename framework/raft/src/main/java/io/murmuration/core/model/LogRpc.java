@@ -137,7 +137,7 @@ public sealed interface LogRpc extends Rpc {
      *
      * @param term the leader's term
      * @param sequence the leader's count of confirmation rounds in this term; 0 outside a round
-     * @param asksVersion whether the response is to include the machine version, which older leaders cannot read
+     * @param asksVersion whether the response is to include the machine version
      */
     record ConfirmLevel(long term, long sequence, boolean asksVersion) implements FromLeader {
         /** Asks only for the level. */
@@ -145,10 +145,7 @@ public sealed interface LogRpc extends Rpc {
             this(term, sequence, false);
         }
 
-        /**
-         * Outside a round, a request without the version asks for {@link TypesKnown}. Needs
-         * {@link FeatureLevel#LOGGED_RESULTS}.
-         */
+        /** Outside a round, a request without the version asks for {@link TypesKnown}. */
         public boolean asksTypes() {
             return sequence == 0 && !asksVersion;
         }
@@ -189,7 +186,7 @@ public sealed interface LogRpc extends Rpc {
     record LineageWanted(long term, long sequence) implements LogRpc {}
 
     /**
-     * A part of the result of an entry that exceeds one message. Needs {@link FeatureLevel#LOGGED_RESULTS}.
+     * A part of the result of an entry that exceeds one message.
      *
      * @param previous the entry that precedes it
      * @param timeMillis the entry's time, which tells it from that of a leader that was restored with its memory
@@ -259,8 +256,7 @@ public sealed interface LogRpc extends Rpc {
     record ReleaseChecked(long term, long sequence, String problem) implements LogRpc {}
 
     /**
-     * Asks a follower to retain the entries that a lagging member needs, because it may lead next. Needs
-     * {@link FeatureLevel#LOGGED_RESULTS}.
+     * Asks a follower to retain the entries that a lagging member needs, because it may lead next.
      *
      * @param sequence 0: it is not answered
      * @param index the index after which they begin, or {@link Long#MAX_VALUE} if no member lags any more

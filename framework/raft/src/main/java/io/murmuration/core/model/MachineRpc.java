@@ -49,14 +49,14 @@ public sealed interface MachineRpc extends Rpc {
 
     /**
      * Tells the other members how much disk space the sender has for the group's idempotency keys. It replaces the
-     * sender's previous report. Needs {@link FeatureLevel#CHECKED_REPLAY}.
+     * sender's previous report.
      *
      * @param bytes 0 if its table is in the heap
      */
     record KeySpace(long bytes) implements MachineRpc {}
 
     /**
-     * Says what the sender's release of a plain state retains. Needs {@link FeatureLevel#BOUNDED_REPLIES}.
+     * Says what the sender's release of a plain state retains.
      *
      * @param events zero if it has no feed
      * @param asks whether the other members should send theirs
@@ -64,24 +64,21 @@ public sealed interface MachineRpc extends Rpc {
     record Retains(ManagedState.Retention keys, ManagedState.Retention events, boolean asks) implements MachineRpc {}
 
     /**
-     * From the leader's Log: asks a learner for a {@link LogRpc.ReleaseChecked}. Needs
-     * {@link FeatureLevel#LOGGED_RESULTS}.
+     * From the leader's Log: asks a learner for a {@link LogRpc.ReleaseChecked}.
      *
      * @param index the entry that has added it. Earlier states do not matter
      */
     record CheckRelease(long term, long index) implements MachineRpc {}
 
     /**
-     * Names the tables and kinds of the sender's release. It expires unless it is repeated. Needs
-     * {@link FeatureLevel#LOGGED_RESULTS}.
+     * Names the tables and kinds of the sender's release. It expires unless it is repeated.
      *
      * @param asks whether the other members should send theirs
      */
     record Declares(List<String> relations, boolean asks) implements MachineRpc {}
 
     /**
-     * Tells the leader what the sender's release declares, and which of its indices are stale. Needs
-     * {@link FeatureLevel#LOGGED_RESULTS}.
+     * Tells the leader what the sender's release declares, and which of its indices are stale.
      *
      * @param applied the index of the state that it describes, by which a late report is recognized
      * @param asks whether the other members should send theirs

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * Asks another member's Gateway about its replica, or answers that. An answer also shows that the link works in both
  * directions. It concerns the group's name, because a replica that is down may not know the id.
  *
- * <p>It travels as a {@link ClientRpc.Answer} for no Gateway, which older builds drop silently. The bytes are the
- * flags, the time, and the UTF-8 of the leader's name.
+ * <p>It travels as a {@link ClientRpc.Answer} for no Gateway. The bytes are the flags, the time, and the UTF-8 of the
+ * leader's name.
  *
  * @param sentAt when the question was sent, by its sender's monotonic clock
  * @param works whether the member has a working state, and has known a leader since it started

@@ -141,7 +141,7 @@ public sealed interface Payload {
     }
 
     /**
-     * Changes the stored schema of a machine of entities, or its indices. Needs {@link FeatureLevel#LOGGED_RESULTS}.
+     * Changes the stored schema of a machine of entities, or its indices.
      *
      * @param change the text of a {@code SchemaChange}
      */
@@ -154,7 +154,7 @@ public sealed interface Payload {
 
     /**
      * A command of a machine of entities with the result of the leader's fold, which replicas apply in place of their
-     * own. Needs {@link FeatureLevel#LOGGED_RESULTS}.
+     * own.
      *
      * @param original what has supplied the command; a {@link SchemaChanged} for that of a machine version
      * @param result not copied, and never modified

@@ -10,8 +10,8 @@ import java.util.UUID;
  * @param groups their ids, the immediate predecessor last; at most {@link #GROUPS_MAX}
  * @param superseded whether they must stop. That is so after a recovery, but not after a restore, which may be a copy
  *     of a running group
- * @param forks the latest 32 of all restores and recoveries that have led to the state, oldest first. They are recorded
- *     from feature level 8, and only tell an archive what was discarded
+ * @param forks the latest 32 of all restores and recoveries that have led to the state, oldest first. They only tell an
+ *     archive what was discarded
  */
 public record Predecessors(List<UUID> groups, boolean superseded, List<Fork> forks) {
     private static final int FORKS_MAX = 32;

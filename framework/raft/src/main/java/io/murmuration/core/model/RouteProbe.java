@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Looks for a path from a client's Gateway to the leader's, and returns along it. So a probe that has returned shows
  * that each link works in both directions, and that each node reads {@link ClientRpc.Relayed}.
  *
- * <p>It travels as a {@link ClientRpc.Answer} for no Gateway, which older builds drop silently. The bytes are a format
- * version, the three numbers, and the length and UTF-8 of each name.
+ * <p>It travels as a {@link ClientRpc.Answer} for no Gateway. The bytes are a format version, the three numbers, and
+ * the length and UTF-8 of each name.
  *
  * @param path the nodes that it has been sent through on its way out, the client first
  * @param relaysMax how many nodes may lie between the client and the leader

@@ -43,7 +43,7 @@ public sealed interface SnapshotRpc extends Rpc {
      *
      * @param id the snapshot
      * @param offset how many bytes the follower already has
-     * @param length the most bytes to send; 0 for a whole chunk, which is all that holders before 0.4.0 can read
+     * @param length the most bytes to send; 0 for a whole chunk
      */
     record SnapshotPull(SnapshotId id, long offset, int length) implements SnapshotRpc {
         /** Asks for a whole chunk. */

@@ -159,6 +159,7 @@ class QueryTrackerTest {
 
     @Test
     void aQueryThatAnotherReleaseDeclinesWaitsForAnOverloadedOneUntilItFallsSilent() {
+        client.askOthersAfter("Unknown."::equals);
         joined();
         effects.addAll(client.query(new Request(1, now, now + LONG.toNanos()), QUERY, now));
         Effect.SendQuery busy = one();

@@ -192,7 +192,7 @@ public final class EventLoopGroup extends AbstractExecutorService {
             PekkoVersion.requireSupported();
             this.scheduler = prerequisites.scheduler();
             Config loops = config.getConfig("loops");
-            // A dispatcher that an application defined for 0.1.0 has no such key.
+            // An application's own dispatcher may lack this key.
             this.turnNanos = loops.withFallback(
                             prerequisites.settings().config().getConfig("murmuration.loops.loops"))
                     .getDuration("turn-max", TimeUnit.NANOSECONDS);

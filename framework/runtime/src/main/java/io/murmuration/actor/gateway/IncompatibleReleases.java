@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Knows which members run a release that cannot use the group's stored data, so that a failed request can name that
  * cause. Such a member answers no command, so its gateway sends a notice to each node that looks for the group or its
- * leader. A notice is the refusal of no query, which older builds drop. It never decides an outcome. Not thread-safe.
+ * leader. A notice is the refusal of no query. It never decides an outcome. Not thread-safe.
  */
 final class IncompatibleReleases {
     private static final UUID NO_GATEWAY = new UUID(0, 0);

@@ -36,7 +36,7 @@ public final class NodeLogDiskBudget implements Extension {
                 config.getBytes(MemoryExtension.LOGS_KEY));
     }
 
-    /** Never less than the logs of 0.3.0 could hold. A size of 0 is unknown or not set. */
+    /** Never less than the logs' share of the heap. A size of 0 is unknown or not set. */
     static long defaultBytes(long heapBytes, long volumeBytes, long allGroupsBytes) {
         long wanted = Math.max(DEFAULT_BYTES, heapBytes);
         long fitting = volumeBytes > 0 ? Math.min(wanted, volumeBytes / VOLUME_DIVISOR) : wanted;

@@ -10,15 +10,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a rollout until the restarted nodes have shown that their release reads all stored data. Nodes before 0.4.0
- * report nothing.
+ * Holds a rollout until the restarted nodes have shown that their release reads all stored data.
  *
  * @param scanning the groups whose entities one node has not all decoded yet
  * @param unreadable the groups in which it has found some that it cannot decode
  * @param values the groups with timers, effects, replies or events that it cannot decode
  * @param stalled the groups in which its disk or an actor is stalled
  * @param incompatible the groups whose stored data its release cannot use at all
- * @param counts by group, how many {@code entities} and {@code values} it cannot decode; missing before 0.6.0
+ * @param counts by group, how many {@code entities} and {@code values} it cannot decode
  */
 public record EntityCheck(
         List<String> scanning,

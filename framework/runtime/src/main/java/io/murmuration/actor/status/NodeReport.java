@@ -11,10 +11,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link StopRule} needs of one node's statuses and explanations. Nodes of 0.2.0 supply most of it.
+ * What {@link StopRule} needs of one node's statuses and explanations.
  *
  * @param chainExpired whether the node would refuse to start with its certificate chain
- * @param reaches by group, the other voters that have answered the node; empty before 0.5.0
+ * @param reaches by group, the other voters that have answered the node
  * @param diskFull the groups for which the node has no disk space
  */
 public record NodeReport(

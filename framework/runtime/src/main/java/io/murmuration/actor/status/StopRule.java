@@ -353,9 +353,7 @@ public final class StopRule {
             return voters.stream().filter(voter -> isLinked(from, voter)).count();
         }
 
-        /**
-         * One answer proves both directions. An older release neither asks nor answers, so its links count as working.
-         */
+        /** One answer proves both directions. The links of a replica that was not probed count as working. */
         private boolean isLinked(String one, String other) {
             List<String> ofOne =
                     Objects.requireNonNull(reports.get(one)).reaches().get(group);

@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
  * The replies of a turn's folds on another thread join the loop's next turn. Messages keep their order and are sent at
  * most once. Thread-safe.
  *
- * <p>Older builds cannot read a bundle. A process that can says so in its address announcement, which it repeats every
- * second while it sends anything. That counts until an announcement says otherwise, and for at most three seconds,
- * because 0.1.0 announces nothing.
+ * <p>A process says in its address announcement that it reads bundles, and repeats that every second while it sends
+ * anything. That counts for at most three seconds. Release 0.6.0 sends no bundle without it.
  */
 public final class Bundler {
     /**
@@ -30,10 +29,7 @@ public final class Bundler {
      */
     public static final String PATH = "~bundles/all#720720";
 
-    /**
-     * Stands in place of the group's id in the announcements of a process that reads bundles. Older builds send null
-     * there, and ignore the field.
-     */
+    /** Stands in place of the group's id in the announcements of a process that reads bundles. */
     public static final UUID READS_BUNDLES = new UUID(0, 1);
 
     /** The limit of a bundle's parts, which is below the smallest frame size that a node accepts. */

@@ -156,9 +156,8 @@ final class RelationChanges {
                     && (described || stored.relations().containsKey(relation))) {
                 report.add(
                         SAFE,
-                        "The index " + id + " is new. It is built once all members declare it"
-                                + (described || id.contains("@") ? "" : " and feature level 7 is active")
-                                + ", and refuses its readers until then.");
+                        "The index " + id + " is new. It is built once all members declare it, and refuses"
+                                + " its readers until then.");
             }
         });
         try {

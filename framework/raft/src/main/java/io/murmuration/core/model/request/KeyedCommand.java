@@ -1,7 +1,6 @@
 package io.murmuration.core.model.request;
 
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -9,15 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command with an idempotency key. It is sent and logged as an {@link Encoded} with a reserved serializer id, which
- * an older leader refuses as an unknown type. The bytes are a version, the command's serializer id, the fingerprint,
- * the key's length, the key in UTF-8, and the command.
+ * A command with an idempotency key. It is sent and logged as an {@link Encoded} with a reserved serializer id. The
+ * bytes are a version, the command's serializer id, the fingerprint, the key's length, the key in UTF-8, and the
+ * command.
  *
- * <p>Version 2 has several spellings of the key, joined by U+FDD0, and needs {@link FeatureLevel#CHECKED_REPLAY}. An
- * older leader refuses it as malformed.
+ * <p>Version 2 has several spellings of the key, joined by U+FDD0.
  *
- * <p>Versions 3 and 4 are 1 and 2 with an {@link Account} after the key. Only a leader writes them, from feature level
- * 8.
+ * <p>Versions 3 and 4 are 1 and 2 with an {@link Account} after the key. Only a leader writes them.
  *
  * @param spellings the command is a retry if any of them is retained
  * @param account null until the leader of a partitioned machine has evaluated or refused the command
@@ -54,7 +51,7 @@ public record KeyedCommand(
         this(List.of(key), fingerprint, command);
     }
 
-    /** The caller's own spelling, which is the only one that 0.3.0 looks for. */
+    /** The caller's own spelling. */
     public String key() {
         return spellings.get(0);
     }

@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An operator's change to pending work, or the report of a projection. It is sent and logged as a command with a
- * reserved serializer id, so a session applies it once, and an older leader refuses it as an unknown type. The bytes
- * are a version, the kind, and the target in UTF-8.
+ * reserved serializer id, so a session applies it once. The bytes are a version, the kind, and the target in UTF-8.
  *
  * @param target a timer's {@linkplain ManagedState.Timer#idOf id}, or an effect's id; empty for all timers
  */

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A query that a member holds until its answer changes. It travels in a {@link ClientRpc.Query}, as an {@link Encoded}
- * with a reserved serializer id, which an older member declines as an unknown type. The bytes are a format version, the
- * query's serializer id, the hold time, the length of {@code known}, its ASCII characters, and the query.
+ * with a reserved serializer id. The bytes are a format version, the query's serializer id, the hold time, the length
+ * of {@code known}, its ASCII characters, and the query.
  *
  * @param known the version of the answer that the client has, or empty
  * @param holdMillis how long the member waits for another answer; 0 to reply after one linearizable read

@@ -31,7 +31,7 @@ public record RowCounters(OfTimers timers, OfEffects effects, OfKeys keys) {
     }
 
     public record TimerList(long id, int count) {
-        /** The id of the list of timers with a wall-clock time. Needs feature level 8. */
+        /** The id of the list of timers with a wall-clock time. */
         public static final long ON_CLOCK = Long.MAX_VALUE;
     }
 
