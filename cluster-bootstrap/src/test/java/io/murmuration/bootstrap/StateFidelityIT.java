@@ -222,6 +222,7 @@ final class StateFidelityIT {
                         })
                         .covering(Reorder.class));
         Reorder ordered = new Reorder(new LinkedHashSet<>(List.of("d", "c")));
+        restartNode();
         Replica<Line> replica = node.start(group);
         assertThat(join(replica.ask(ordered, LONG))).containsExactly("d", "c", "a");
         snapshot(replica);
