@@ -86,7 +86,7 @@ final class MembersIT {
                         () -> wiped.ask("status").join(),
                         // A replica that waits to be added reports why. A joint configuration still needs both other
                         // nodes.
-                        status -> status.contains("why=null")
+                        status -> status.contains("problem=null")
                                 && status.contains("outgoing=[], learners=[]")
                                 && (status.contains("role=follower") || status.contains("role=leader")));
         other.kill();

@@ -131,8 +131,8 @@ final class ServicesUpgradeIT {
             stop(n3, JvmNode::terminate);
             n3.classPath(null).start();
             requireRefusals(n3);
+            awaitAcknowledgements();
             for (JvmNode old : nodes.subList(0, 2)) {
-                awaitWorkOn(old);
                 awaitAllReplicas(old, "featureLevel=" + Release.V0_5_0.featureLevel() + ",");
                 assertThat(onEachReplica(old, "verify"))
                         .as("the differing and the silent replicas")
@@ -335,16 +335,21 @@ final class ServicesUpgradeIT {
 
     private void serve(JvmNode node) {
         succeed(node, "ready");
-        awaitAllReplicas(node, "why=null");
+        // Releases up to 0.6.0 print the problem as "why".
+        awaitAllReplicas(node, "(why|problem)=null");
         requireNothingUnreadable(node);
         serving.add(node);
     }
 
     /** Waits for more acknowledgements, and until the group and all shards have timers, effects and keys. */
     private void awaitWorkOn(JvmNode node) {
+        awaitAcknowledgements();
+        awaitJobReplicas(node, "timers=[1-9]\\d*, effects=[1-9]\\d*, idempotencyKeys=[1-9]");
+    }
+
+    private void awaitAcknowledgements() {
         int before = replies.size();
         eventually().until(() -> replies.size() >= before + 30);
-        awaitJobReplicas(node, "timers=[1-9]\\d*, effects=[1-9]\\d*, idempotencyKeys=[1-9]");
     }
 
     /** Leaves out the placement group, which has timers and effects of its own. */
@@ -417,11 +422,11 @@ final class ServicesUpgradeIT {
                 .doesNotContain("durable.mark", "lost its end", "gives other results", "replay check", "replica stops");
     }
 
-    private void awaitAllReplicas(JvmNode node, String inStatus) {
+    private void awaitAllReplicas(JvmNode node, String statusPattern) {
         eventually()
                 .untilAsserted(() -> assertThat(onEachReplica(node, "status"))
                         .hasSize(jobGroups + placementGroups)
-                        .allMatch(status -> status.contains(inStatus), inStatus));
+                        .allMatch(Pattern.compile(statusPattern).asPredicate(), statusPattern));
     }
 
     private static List<String> onEachReplica(JvmNode node, String request) {

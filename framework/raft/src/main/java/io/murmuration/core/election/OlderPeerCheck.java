@@ -24,13 +24,17 @@ public final class OlderPeerCheck {
     private final long graceNanos;
     private long refuseAt = Deadline.NEVER;
 
-    /** The replica stops, and tries again after a pause. */
+    /** The replica stops, and tries again after a pause. A stack trace would add nothing to the message. */
     public static final class OlderPeer extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         OlderPeer(String node) {
-            super(node + " runs this group below feature level " + FeatureLevel.FLOOR
-                    + ". Stop all nodes, and start this version of Murmuration on each.");
+            super(
+                    node + " runs this group below feature level " + FeatureLevel.FLOOR
+                            + ". Stop all nodes, and start this version of Murmuration on each.",
+                    null,
+                    false,
+                    false);
         }
     }
 
