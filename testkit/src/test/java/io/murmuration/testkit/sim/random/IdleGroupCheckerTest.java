@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class IdleGroupCheckerTest {
     private static final long T = Duration.ofMillis(100).toNanos();
 
-    private final ScriptedRun run = new ScriptedRun("n1", "n2", "n3");
+    private final ScriptedRun run = new ScriptedRun(Duration.ofNanos(T), "n1", "n2", "n3");
     private final IdleGroupChecker checker = new IdleGroupChecker(run.simulation, run.group, run.group.nodes());
 
     @Test
