@@ -106,7 +106,10 @@ final class BatchingScenariosTest {
 
     @Test
     void manyBusyGroupsHoldNewCommandsBackUntilTheirAnswers() {
-        assertThat(messagesPerCommand(20, 1_024)).isLessThan(0.3);
+        // With fewer groups, it is chance whether 16 stay busy at once. Without gathering, these need twice as many.
+        int groups = 32;
+
+        assertThat(messagesPerCommand(groups, 1_024)).isLessThan(0.015 * groups);
     }
 
     @Test
