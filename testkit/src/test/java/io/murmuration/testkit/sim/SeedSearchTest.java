@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.machine.RowPage;
 import io.murmuration.testkit.sim.shards.ArchiveCounts;
 import io.murmuration.testkit.sim.shards.ArchiveCounts.Counted;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -39,6 +41,7 @@ final class SeedSearchTest {
     private static final long SHARDED_TABLES_EXTENDED_SEEDS = 3;
     private static final long SHARDED_FEED_EXTENDED_SEEDS = 3;
     private static final long ARCHIVE_QUICK_SEEDS = 6;
+    private static final long OLDER_RELEASE_SEEDS = 12;
     private static final long SEEDS = Long.getLong("murmuration.seeds", 2_000);
 
     /** Seed 1 runs the registers, and seed 2 the jobs. */
@@ -130,6 +133,34 @@ final class SeedSearchTest {
     @Tag("slow")
     void holdsInTheRemainingSeedsWithWaiters() throws InterruptedException {
         searchShards(WAITERS_EXTENDED_SEEDS + 1, SEEDS / 10, 8);
+    }
+
+    @Test
+    @Tag("extended")
+    void holdsFromTheDisksOfOlderReleases() {
+        for (BuiltInMachine machine : List.of(
+                BuiltInMachine.REGISTERS, BuiltInMachine.JOBS, BuiltInMachine.ENTITIES, BuiltInMachine.TABLES)) {
+            Set<String> shapes = new HashSet<>();
+            for (long seed = 1; seed <= OLDER_RELEASE_SEEDS; seed++) {
+                machine.run(
+                        seed,
+                        cluster -> cluster.groups(1)
+                                .nodes(3)
+                                .lasting(Duration.ofSeconds(4))
+                                .faults(
+                                        Fault.OLDER_RELEASE,
+                                        Fault.CRASH,
+                                        Fault.CRASH_BETWEEN_EFFECTS,
+                                        Fault.LOSS,
+                                        Fault.CUT)
+                                .trace(line -> {
+                                    if (line.contains("an older release has left")) {
+                                        shapes.add(line);
+                                    }
+                                }));
+            }
+            assertThat(shapes).as("%s", machine).hasSizeGreaterThan(1);
+        }
     }
 
     @Test

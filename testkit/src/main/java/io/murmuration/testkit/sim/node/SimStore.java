@@ -114,7 +114,7 @@ final class SimStore {
         node.environment().aside(node, "has erased its replica", () -> {
             disk.erase(upTo);
             if (disk.durable(0).isEmpty()) {
-                // Below the level of tombstones, nothing else shows that the next replica is another voter.
+                // Without a tombstone, nothing else shows that the next replica is another voter.
                 node.environment().observer().wiped(node);
             }
             done.accept(null);
