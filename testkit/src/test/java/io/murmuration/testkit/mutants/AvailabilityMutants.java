@@ -38,15 +38,12 @@ final class AvailabilityMutants {
                             "host.stopAlone(this, () -> { host.nodes().forEach(SimNode::forget);")
                     .amongGroups(3)
                     .caughtBy(Invariant.NEIGHBOURS_LIVE),
-            Mutant.of(
-                            "quiescent follower trusts its leader forever",
-                            "quiescence",
-                            "no follower campaigns when the leader is lost")
+            Mutant.of("silent node not detected", "quiescence", "a dead node counts as alive")
                     .patch(
-                            "core/election/LeaderTracker.java",
-                            "if (last == null || !last",
-                            "if (node != null || last == null || !last")
-                    .patch("core/election/LeaderTracker.java", "= StallDetector.STALL_TIMEOUTS;", "= 1_000_000;")
+                            "core/election/Vigil.java",
+                            "now - those.heardAt >= 3 * interval()",
+                            "now - those.heardAt < 0")
+                    .withFaults("CRASH", "CUT")
                     .amongGroups(3)
                     .caughtBy(Invariant.WAKES),
             Mutant.of("no way around a cut link", "availability", "callers at its ends fail while it lasts")
@@ -88,16 +85,14 @@ final class AvailabilityMutants {
                                     + " ? timeout / 4 : waitMax;")
                     .withFaults(SimulatorTrial.FLOW + "PASSING_PEAK")
                     .caughtBy(Invariant.NO_LASTING_REFUSAL),
-            Mutant.of("unheard follower is ready", "readiness", "it gets traffic that it cannot pass on")
-                    .patch("actor/gateway/MemberProbes.java", "Deadline.due(answerDue, host.nanos())", "false")
-                    .caughtBy(Invariant.READINESS)
-                    .inTest("io.murmuration.testkit.sim.shards.ServiceHealthTest#"
-                            + "aNodeThatHearsItsLeadersButReachesNoNodeIsNotReady"),
+            Mutant.of("faults never fail readiness", "readiness", "a node that is cut off gets traffic")
+                    .patch("actor/status/ReadyRule.java", "if (check.serves() || relays) {", "if (true) {")
+                    .withFaults("LASTING_FAULTS")
+                    .caughtBy(Invariant.READINESS),
             Mutant.of("ok to stop without a link", "readiness", "the remaining voters cannot elect a leader")
                     .patch("actor/status/StopRule.java", "keepsALeader(leading.node(), healthy, needed)", "true")
-                    .caughtBy(Invariant.SAFE_STOP)
-                    .inTest("io.murmuration.testkit.sim.shards.ServiceHealthTest#"
-                            + "theLeaderMayNotStopWhileItsFollowersAreCutInOneDirection"),
+                    .withFaults("LASTING_FAULTS")
+                    .caughtBy(Invariant.SAFE_STOP),
             Mutant.of("the oldest key of any partition is evicted", "quiet tenant", "a retry pays twice")
                     .patch("core/apply/leader/KeyAccounts.java", "!rule.isDeclared()", "true")
                     .withFaults(SimulatorTrial.TENANCY + "KEYS")

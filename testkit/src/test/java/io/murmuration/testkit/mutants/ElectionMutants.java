@@ -77,12 +77,19 @@ final class ElectionMutants {
                                     + " agreed(from, Role.CANDIDATE, reply.granted() && reply.proposed() =="
                                     + " state.term(), now);")
                     .caughtBy(Invariant.WON_BY_MAJORITY),
+            Mutant.of("refused vote counted", "§5.2", "both candidates of a term win")
+                    .patch(
+                            "core/election/RoleTransitions.java",
+                            "reply.granted() && reply.term() == state.term(), now",
+                            "reply.term() == state.term(), now")
+                    .withFaults("POWER_FAILURE", "DELAY", "SLOW_DISK", "DISTANCE")
+                    .caughtBy(Invariant.ELECTION_SAFETY),
             Mutant.of("majority of votes off by one", "§5.2", "a minority elects a leader")
                     .patch(
                             "core/model/Quorum.java",
                             "return yes > voters.size() / 2;",
                             "return yes >= voters.size() / 2;")
-                    .caughtBy(Invariant.ELECTION_SAFETY),
+                    .caughtBy(Invariant.WON_BY_MAJORITY),
             Mutant.of(
                             "higher term in a response ignored",
                             "figure 2",

@@ -6,17 +6,12 @@ import java.util.List;
 /** Bugs in entities, their tables and their logged results. */
 final class EntityMutants {
     static final List<Mutant> ALL = List.of(
-            Mutant.of("delta applied to the wrong base", "logged results", "an entity is corrupted")
+            Mutant.of("logged entry folded again", "logged results", "a deployment changes the past")
                     .patch(
-                            "core/apply/result/ResultWriter.java",
-                            "return known;",
-                            "return Delta.checksum(state.table().valueOf(key));")
-                    .patch("core/apply/result/ResultReader.java", "Delta.checksum(base) != checksum", "false")
-                    .patch(
-                            "core/apply/result/ResultReader.java",
-                            "Delta.apply(base,",
-                            "Delta.apply(java.util.Arrays.copyOf(base, 1 << 19),")
-                    .withFaults(SimulatorTrial.DICE + "UPGRADE")
+                            "core/apply/AppliedState.java",
+                            "known != null ? known :",
+                            "known != null ? known : next.command() != null ? evaluate(next) :")
+                    .withFaults(SimulatorTrial.DICE + "LOSS")
                     .caughtBy(Invariant.LOGGED_RESULT),
             Mutant.of("ledger transfer half applied", "ledger", "a trial balance is not zero")
                     .patch("machine/EntityFold.java", "rows.rollBackTo(state);", "")

@@ -6,15 +6,12 @@ import java.util.List;
 /** Bugs in replication, commitment and compaction. */
 final class LogMutants {
     static final List<Mutant> ALL = List.of(
-            Mutant.of(
-                            "Log keeps leading under a higher fence",
-                            "fence rule F2",
-                            "neither Resign nor a higher fence ends leadership; either alone suffices")
-                    .patch("core/log/ReplicatedLog.java", "if (term > fence) { endLeading();", "if (term > fence) {")
+            Mutant.of("no-op has the previous term", "§5.2", "two leaders create entries of one term")
                     .patch(
-                            "core/log/ReplicatedLog.java",
-                            "if (leader != null && leader.term() == term) { endLeading();",
-                            "if (leader != null && leader.term() < 0) { endLeading();")
+                            "core/log/Leader.java",
+                            "new Entry(new EntryId(noOp, term),",
+                            "new Entry(new EntryId(noOp, Math.max(1, state.tail().last().term())),")
+                    .withFaults("CRASH", "HAND_OVER")
                     .caughtBy(Invariant.ENTRIES_BY_LEADER),
             Mutant.of(
                             "previous entry not compared",
@@ -25,11 +22,9 @@ final class LogMutants {
                             "boolean same = tail.term(previous.index()) == previous.term();",
                             "boolean same = true;")
                     .inTest("io.murmuration.core.log.LogFollowerTest#" + "mismatchReplyHintsWhereTheLogsDiverge"),
-            Mutant.of("conflict not detected", "§5.3", "a conflicting entry is kept and acknowledged")
-                    .patch(
-                            "core/log/AppendRule.java",
-                            "if (id.index() > tail.base().index() && tail.term(id.index()) != id.term()) {",
-                            "if (id.index() > tail.base().index() && tail.term(id.index()) > id.term()) {")
+            Mutant.of("result assembled across a gap", "§5.3", "a follower logs another entry than the leader")
+                    .patch("core/log/PieceAssembler.java", "nextClearBit(partial.held)", "length()")
+                    .withFaults(SimulatorTrial.DICE + "LOSS")
                     .caughtBy(Invariant.LOG_MATCHING),
             Mutant.of(
                             "old term committed by count",

@@ -28,7 +28,7 @@ final class ManagedMutants {
                     .patch(
                             "core/apply/leader/Refusal.java",
                             "new Payload.Held(original, new ManagedState.Parked(queue))",
-                            "aborted(original, why)")
+                            "aborted(original)")
                     .withJobs("UNRELIABLE_RECEIVER")
                     .caughtBy(Invariant.IDLE_LOG),
             Mutant.of("a leader ignores the stored hold", "hold", "held work runs")

@@ -54,6 +54,7 @@ final class MembersMutants {
                                     + "java.util.stream.Stream.concat(state.members().voters().stream(),"
                                     + " java.util.stream.Stream.of(state.self())).toList(),"
                                     + " state.members().outgoing(), state.members().learners()),")
+                    .withFaults("CHANGE_MEMBERS", "SLOW_DISK", "DELAY")
                     .caughtBy(Invariant.COMMITTED_IS_DURABLE),
             Mutant.of(
                             "later configuration stored as the initial one",

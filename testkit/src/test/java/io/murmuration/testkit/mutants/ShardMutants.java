@@ -10,19 +10,22 @@ final class ShardMutants {
                     .patch("sharding/page/PageRead.java", "last = parts.size() ==", "last = parts.size() + 1 ==")
                     .withShardedEntities("LOSS")
                     .caughtBy(Invariant.TRUE_READ),
-            Mutant.of(
-                            "agent never halts a replica",
-                            "fencing of shards",
-                            "a history that the map has replaced keeps serving")
-                    .patch("sharding/node/Fence.java", "if (halts && incumbent != null) {", "if (halts && now == 0) {")
-                    .withShards("LOST_MAJORITY")
-                    .caughtBy(Invariant.ONE_HISTORY),
-            Mutant.of("size unchecked between shards", "entities", "an acknowledged credit never arrives")
+            Mutant.of("one replica skips commands", "applying", "the replicas of a shard have different histories")
                     .patch(
-                            "core/apply/leader/SentCommands.java",
-                            "if (excess != null) { return",
-                            "if (excess == \"\") { return")
-                    .withShardedEntities("LOSS")
+                            "core/apply/AppliedState.java",
+                            "PreparedEntry.of(entry, this)",
+                            "PreparedEntry.of(blueprint.self().node().equals(\"n2\") && entry.index() % 8 == 0"
+                                    + " && entry.payload() instanceof io.murmuration.core.model.Payload.Proposed"
+                                    + " ? new Entry(entry.id(), entry.timeMillis(), new io.murmuration.core.model.Payload.NoOp())"
+                                    + " : entry, this)")
+                    .withShards("LOSS")
+                    .caughtBy(Invariant.ONE_HISTORY),
+            Mutant.of(
+                            "numbering named by its term alone",
+                            "sent commands",
+                            "a term that is used twice repeats its numbers")
+                    .patch("sharding/shard/Sent.java", "mix(mix(meta.index()) ^ meta.stamp())", "0")
+                    .withShards("RESTORE_FROM_COPY")
                     .caughtBy(Invariant.SENT_ONCE),
             Mutant.of("receiver names an earlier entry", "sources of entries", "a cut keeps a credit without its debit")
                     .patch(
