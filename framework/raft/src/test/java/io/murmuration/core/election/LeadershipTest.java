@@ -225,7 +225,7 @@ final class LeadershipTest {
 
         rig.election.machinePulse(5, rig.now);
         assertThat(said(rig.receives(N2, new Heartbeat(3, 11))))
-                .containsExactly(new HeartbeatReply(3, 11, END, 5, true, 0));
+                .containsExactly(new HeartbeatReply(3, 11, END, 5, true, HeartbeatReply.UNFIT));
     }
 
     /** Entry writes may queue behind those of snapshots and of entries that have since been replaced. */
