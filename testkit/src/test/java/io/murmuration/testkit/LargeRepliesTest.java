@@ -84,13 +84,13 @@ final class LargeRepliesTest {
     }
 
     @Test
-    void theKitsWarnOnceAndPassAsBefore() {
+    void theKitsWarnOnceAndPass() {
         assertThat(printedBy(() -> StateMachineTestKit.of(MACHINE)
                         .given(new Claim("q", false), new ClaimInKit("q"))
                         .when(new ClaimInKit("q"))
                         .thenReply(EXCEEDS)))
                 .containsOnlyOnce("WARNING")
-                .contains("ClaimInKit would not get its reply", "more than 131072", "a group refuses the command");
+                .contains("ClaimInKit would not get its reply", "more than 131072", "A group refuses the command");
         assertThat(printedBy(() -> StateMachineTestKit.of(SERVICE).given(new ClaimInShard("q"))))
                 .containsOnlyOnce("ClaimInShard would not get its reply");
     }

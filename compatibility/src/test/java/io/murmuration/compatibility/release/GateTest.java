@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class GateTest {
     private static final String DIRECTORY = "library/src/test/java";
     private static final String FILE = DIRECTORY + "/p/SumTest.java";
+
+    /** With the real marks, PagesTest would take this text for a sample of the manual. */
     private static final String SOURCE = """
             package p;
             import io.murmuration.core.Gone;
@@ -27,15 +29,16 @@ final class GateTest {
             import org.junit.jupiter.api.Test;
             class SumTest {
                 private Gone internal;
-                // sample sum begins
+                // MARK sum begins
                 static Object sum() { return Applied.of(1, 2); }
-                // sample sum ends
+                // MARK sum ends
                 static Object helper() { return sum(); }
                 @Test void usesIt() { assert helper() != null; }
                 @Test void alsoUsesInternals() { sum(); var value = internal; value.toString(); }
                 @Test void checksSomethingElse() { assert false; }
             }
-            """;
+            """.replace("MARK", "sample");
+
     private static final UpgradeActions ACTIONS = actions("- Replace `Applied.old` with `Applied.of`.");
 
     private Manual manual;

@@ -16,7 +16,8 @@ final class ShardMutants {
                             "PreparedEntry.of(entry, this)",
                             "PreparedEntry.of(blueprint.self().node().equals(\"n2\") && entry.index() % 8 == 0"
                                     + " && entry.payload() instanceof io.murmuration.core.model.Payload.Proposed"
-                                    + " ? new Entry(entry.id(), entry.timeMillis(), new io.murmuration.core.model.Payload.NoOp())"
+                                    + " ? new Entry(entry.id(), entry.timeMillis(),"
+                                    + " new io.murmuration.core.model.Payload.NoOp())"
                                     + " : entry, this)")
                     .withShards("LOSS")
                     .caughtBy(Invariant.ONE_HISTORY),

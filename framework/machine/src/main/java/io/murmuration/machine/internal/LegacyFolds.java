@@ -8,7 +8,8 @@ final class LegacyFolds {
     static void refuse(String operation, FoldRules rules) {
         if (!rules.keepsWork()) {
             throw Refusals.of(operation + " cannot replay an entry from below feature level 7. Start the fold that has"
-                    + " written the entry, run \"murmuration snapshot\" on every member, and then deploy this one.");
+                    + " written the entry, run \"murmuration snapshot --group GROUP\" on every member, and then"
+                    + " deploy this one.");
         }
     }
 }
