@@ -455,7 +455,7 @@ final class ManagedLog {
             throw Invariant.TIMER_ONCE.violatedBy(EventFormatter.of(entry) + " holds a timer, but none is due.");
         }
         boolean awaits = ManagedState.Parked.causeOf(waitsFor) != null;
-        if (held.hold() instanceof ManagedState.SetAside aside) {
+        if (held.hold() instanceof ManagedState.SetAside) {
             require(
                     (timer.command() instanceof Redeployment.Changing changing
                                     && !IntStream.range(0, group.releases().size())
