@@ -31,7 +31,7 @@ jobs:
         arguments: >-
           ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
           && '["check lint", "quick", "extended",
-          "cluster", "operations", "life", "storage", "releases", "consumers", "examples"]'
+          "cluster", "operations", "simulation", "chaos", "life", "storage", "releases", "consumers", "examples"]'
           || '["check lint", "quick", "extended"]') }}
     steps:
       - name: Install git, without which the checkout has no history

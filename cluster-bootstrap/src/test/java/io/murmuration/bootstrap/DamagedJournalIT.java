@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose journal has one corrupt byte never serves the data, and reports the location and the consequence. */
-@Tag("extended")
+@Tag("slow")
 @Tag("parallel")
 class DamagedJournalIT {
     private static final Duration LONG = Duration.ofSeconds(60);

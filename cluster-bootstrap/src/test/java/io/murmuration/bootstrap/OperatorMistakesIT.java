@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Mistakes with data directories and settings are reported, and the documented remedies work. */
-@Tag("extended")
+@Tag("slow")
 @Tag("parallel")
 class OperatorMistakesIT {
 

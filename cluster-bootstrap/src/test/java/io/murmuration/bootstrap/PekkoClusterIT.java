@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import scala.Option;
 
 /** Quarantines, dead clients and restarted seed nodes, with nodes in this JVM that find each other by their cluster. */
-@Tag("extended")
+@Tag("slow")
 @Tag("parallel")
 final class PekkoClusterIT {
     private static final Duration LONG = TallyNodes.LONG;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose data directory was wrongly restored from an older copy reports that it does not count as a member. */
-@Tag("extended")
+@Tag("slow")
 @Tag("parallel")
 final class RestoredFolderIT {
     private static final Duration LONG = Duration.ofSeconds(60);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Releases with different machine versions take turns on the same data. */
-@Tag("extended")
+@Tag("slow")
 @Tag("parallel")
 class MachineVersionIT {
     private static final String GROUP = "invoices";

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Undoes a mistake in a real node whose timers have charged customers since. */
-@Tag("extended")
+@Tag("slow")
 @Tag("parallel")
 final class RecurringChargeIT {
     private static final int PERIODS = 4;

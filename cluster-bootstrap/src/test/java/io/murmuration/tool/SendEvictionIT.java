@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Continues {@code send} after the limit of keys was lowered for a time, as a leader does while memory is short. */
-@Tag("extended")
+@Tag("slow")
 @Tag("parallel")
 final class SendEvictionIT {
     @ParameterizedTest

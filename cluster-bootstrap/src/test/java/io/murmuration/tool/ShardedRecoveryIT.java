@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Recovers a shard and the placement group from one survivor, as the manual describes. */
-@Tag("extended")
+@Tag("slow")
 @Tag("parallel")
 final class ShardedRecoveryIT {
     private static final ShardedGroup<Long> SUMS = ShardedGroup.of(

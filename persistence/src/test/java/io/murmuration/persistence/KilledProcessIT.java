@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Repeatedly kills a process that appends events and prints each acknowledgement, and checks that every acknowledged
  * event survives. {@code -Dmurmuration.kills=300} raises the number of kills.
  */
-@Tag("extended")
+@Tag("slow")
 @Tag("parallel")
 final class KilledProcessIT {
 
@@ -44,7 +44,6 @@ final class KilledProcessIT {
     private Path folder;
 
     @Test
-    @Tag("slow")
     void acknowledgedWritesSurviveRepeatedProcessKills() throws Exception {
         killAgainAndAgain("page-cache");
     }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Imports, shows, exports, reshards and purges a service with the command line. No node has all shards. */
 @Timeout(600)
-@Tag("extended")
+@Tag("slow")
 @Tag("parallel")
 final class OwnDataIT {
     private static final String DEFINITION = " --definition " + People.class.getName() + ".SERVICE";

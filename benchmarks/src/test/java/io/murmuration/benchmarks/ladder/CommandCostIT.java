@@ -16,7 +16,7 @@ import picocli.CommandLine;
  * Pins what a command costs three real nodes together, so that a change that makes it slower is noticed. Heartbeats and
  * other timed work only add to a count, so each figure is that of the cheapest window.
  */
-@Tag("extended")
+@Tag("slow")
 @Tag("alone")
 @EnabledOnOs(OS.LINUX)
 final class CommandCostIT {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The offline tools read a log whose entries exceed their heap, even without the commands. */
-@Tag("extended")
+@Tag("slow")
 final class LongLogToolsTest {
     private static final int ENTRIES = 600_000;
     private static final int BATCH = 2_000;

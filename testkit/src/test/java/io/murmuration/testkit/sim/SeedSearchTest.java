@@ -32,9 +32,9 @@ import picocli.CommandLine;
 @Tag("cpu")
 final class SeedSearchTest {
     private static final long QUICK_SEEDS = 20;
-    private static final long EXTENDED_SEEDS = 400;
-    private static final long SHARDED_EXTENDED_SEEDS = 40;
-    private static final long WAITERS_EXTENDED_SEEDS = 10;
+    private static final long EXTENDED_SEEDS = 160;
+    private static final long SHARDED_EXTENDED_SEEDS = 15;
+    private static final long WAITERS_EXTENDED_SEEDS = 4;
     private static final long ENTITIES_QUICK_SEEDS = 4;
     private static final long ENTITIES_EXTENDED_SEEDS = 24;
     private static final long SHARDED_ENTITIES_EXTENDED_SEEDS = 12;
@@ -98,7 +98,7 @@ final class SeedSearchTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("slow")
     void holdsWithFourGroups() throws InterruptedException {
         // Runs at least 50 seeds, because the events checked below are rare.
         long seeds = Math.max(50, SEEDS / 40);

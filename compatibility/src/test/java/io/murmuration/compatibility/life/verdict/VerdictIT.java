@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tries a sample of the grammar, with one edit in each place. {@code verdict.edits} lists others. */
-@Tag("extended")
+@Tag("slow")
 final class VerdictIT {
     private static final String SAMPLE = "widen:ENTITY:TOP,rename-field:ROW:LIST:sharded,add-constant:COMMAND:FIELD,"
             + "retype:REPLY:TOP,remove-member:TIMER:OPTIONAL,add-filled-optional:EFFECT:MAP,"

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Seeded random runs of groups of Elections. A failure reports its seed; pass it to {@link #run} to reproduce it. */
-@Tag("extended")
+@Tag("slow")
 @Tag("cpu")
 final class ElectionModelTest {
     private static final int SEEDS = 60;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Snapshots fail although the journal works, so a log fills up. The first node has a higher priority. */
-@Tag("extended")
+@Tag("slow")
 @Tag("cpu")
 final class FailingSnapshotsTest {
     private final FlowProfile profile = new FlowProfile(1, Shape.PLAIN, 3, 0, true, T / 4, 8_000, 20, 160);

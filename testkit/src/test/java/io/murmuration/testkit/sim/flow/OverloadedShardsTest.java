@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every shard of a simulated service gets more commands than it can answer. */
-@Tag("extended")
+@Tag("slow")
 @Tag("cpu")
 final class OverloadedShardsTest {
     private static final int NODES = 3;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The folds of a simulated group become slow, on its leader or on all members. */
-@Tag("extended")
+@Tag("slow")
 @Tag("cpu")
 final class SlowLeaderTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Callers fill small volumes, whose free space follows from what the simulated replicas store. */
-@Tag("extended")
+@Tag("slow")
 @Tag("cpu")
 final class FullVolumeTest {
     private static final long T = ScriptedRun.T;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the CLI against real nodes: manual operations, and the death of the launcher. */
-@Tag("extended")
+@Tag("slow")
 @Tag("parallel")
 class BankCliIT {
     private static final int NODES = 3;
@@ -144,7 +144,6 @@ class BankCliIT {
     }
 
     @Test
-    @Tag("slow")
     void leavesNothingBehindWhenTheDemoIsInterrupted() throws Exception {
         Path temporary = Files.createDirectory(dir.resolve("temporary"));
         Path file = dir.resolve("payments.csv");

@@ -14,14 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the sharded bank's demo as a process, and its page in a browser. */
-@Tag("extended")
+@Tag("slow")
 @Tag("parallel")
 class ShardedBankIT {
     @TempDir
     private Path dir;
 
     @Test
-    @Tag("slow")
     void theDemoGrowsKillsAndDrainsWithoutLosingAPayment() throws Exception {
         Path log = dir.resolve("demo.log");
         Process demo = new Launches()
