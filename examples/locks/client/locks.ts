@@ -21,14 +21,12 @@ export class Locks {
   /** Waits for the lock, and returns its fencing token. `ttl` is a duration such as PT10S. */
   async acquire(lock: string, owner: string, ttl: string): Promise<bigint | "expired"> {
     const params = { header: newKey(), query: { wait: WAIT_SECONDS } };
-    for (;;) {
-      // A repeat with the same key keeps the place in the line.
-      const { data, error } = await this.retry((node, signal) =>
-        node.POST("/acquire", { params, body: { lock, owner, ttl }, signal }),
-      );
-      if (data === undefined) throw new Error(error.detail);
-      if (data.status !== "WAITING") return data.status === "HELD" ? BigInt(data.token) : "expired";
-    }
+    // A wait that ends first gets 504. The retry has the same key, so it keeps the place in the line.
+    const { data, error } = await this.retry((node, signal) =>
+      node.POST("/acquire", { params, body: { lock, owner, ttl }, signal }),
+    );
+    if (data === undefined) throw new Error(error.detail);
+    return data.status === "HELD" ? BigInt(data.token) : "expired";
   }
 
   /** Returns false if the lease has ended. */

@@ -70,7 +70,7 @@ public final class Caller {
         try (var events = new BufferedReader(
                 queries.totalEventsCall(null, null).execute().body().charStream())) {
             equal(events.lines().anyMatch(":"::equals), true); // A keep-alive comes before the client's timeout.
-            equal(commands.order("order", 0, order), false);
+            equal(failure(() -> commands.order("order", 0, order)).getCode(), 504);
             equal(events.lines().anyMatch("data: \"5\""::equals), true);
         }
         equal(queries.total(4, tag), "5");

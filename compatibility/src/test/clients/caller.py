@@ -63,7 +63,7 @@ assert failure(lambda: queries.total(wait=1, if_none_match=tag)).status == 304
 events = queries.total_events_without_preload_content(_request_timeout=30.0)
 assert commands.ship(wait=1, body={}) is None
 order = models.Order(payer="ABC", amounts={"1": 5})
-assert commands.order(idempotency_key="order", wait=0, order=order) is False
+assert failure(lambda: commands.order(idempotency_key="order", wait=0, order=order)).status == 504
 assert any(b'data: "5"' in line for line in events)
 events.close()
 assert queries.total(wait=4, if_none_match=tag) == "5"

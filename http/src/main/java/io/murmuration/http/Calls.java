@@ -4,6 +4,7 @@ import io.murmuration.http.json.InvalidInput;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -63,18 +64,40 @@ final class Calls {
         };
     }
 
+    /** Succeeds only with an answer that shows that the command's workflow has ended without a failure. */
     static <R, C extends Command<R>, A> Call commandThenAwait(
-            Class<C> type, BiFunction<? super C, ? super R, ? extends Query<A>> query, Predicate<? super A> condition) {
+            Class<C> type,
+            BiFunction<? super C, ? super R, ? extends Query<A>> query,
+            Predicate<? super A> ended,
+            Function<? super A, Optional<String>> failure) {
         Objects.requireNonNull(query, "query");
-        Objects.requireNonNull(condition, "condition");
+        Objects.requireNonNull(ended, "condition");
+        Objects.requireNonNull(failure, "failure");
         return (exchange, request) -> {
             C command = type.cast(request);
             return exchange.ask(command).thenCompose(reply -> {
                 Query<A> awaited = query.apply(command, reply);
                 exchange.authorize(awaited);
-                return until(exchange, awaited, condition);
+                return until(exchange, awaited, ended).thenApply(answer -> requireSuccess(answer, ended, failure));
             });
         };
+    }
+
+    @SuppressWarnings({"unchecked", "NullAway"}) // the awaited query is a Query<A>, and may answer null
+    private static <A> Answer requireSuccess(
+            Answer answer, Predicate<? super A> ended, Function<? super A, Optional<String>> failure) {
+        A value = (A) answer.value();
+        if (!ended.test(value)) {
+            throw new Refusal(Problem.of(
+                    Problem.Code.OUTCOME_UNKNOWN,
+                    Problem.Outcome.UNKNOWN,
+                    "The operation has begun, and has not ended yet. Retry with the same Idempotency-Key."));
+        }
+        Optional<String> reason = failure.apply(value);
+        if (reason.isPresent()) {
+            throw new Refusal(Problem.of(Problem.Code.REJECTED, Problem.Outcome.REJECTED, reason.get()));
+        }
+        return answer;
     }
 
     static <A> Call queryUntil(Class<? extends Query<A>> type, Predicate<? super A> condition) {

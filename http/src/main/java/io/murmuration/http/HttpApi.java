@@ -94,8 +94,9 @@ public final class HttpApi {
 
     /**
      * Exposes a command whose response waits for a condition, such as a fair acquire that joins a line and waits for
-     * its turn. The response is the query's answer, when it satisfies the condition or the wait ends. Each request
-     * needs an idempotency key. A repeat with the same key waits again without applying the command again.
+     * its turn. The response is the query's answer once that satisfies the condition, or the status 504 if the wait
+     * ends first. Each request needs an idempotency key. A repeat with the same key waits again without applying the
+     * command again.
      *
      * @param type the command's record
      * @param queryType the class of the query to wait on, which need not be exposed
@@ -112,19 +113,12 @@ public final class HttpApi {
             Class<Q> queryType,
             BiFunction<? super C, ? super R, Q> query,
             Predicate<? super A> condition) {
-        changing()
-                .add(
-                        Operation.Kind.COMMAND_THEN_AWAIT,
-                        type,
-                        queryType,
-                        Calls.commandThenAwait(type, query, condition));
-        return this;
+        return commandThenAwait(type, queryType, query, condition, answer -> Optional.empty());
     }
 
     /**
      * Exposes a command that starts a workflow, like {@link #commandThenAwait(Class, Class, BiFunction, Predicate)},
-     * but responds with the answer only if the workflow has succeeded. One that has failed gets the status 409, and one
-     * that outlasts the wait gets 504, after which the caller repeats the request with the same key.
+     * but responds with the answer only if the workflow has succeeded. One that has failed gets the status 409.
      *
      * @param type the command's record
      * @param queryType the class of the query to wait on, which need not be exposed
@@ -143,8 +137,7 @@ public final class HttpApi {
             BiFunction<? super C, ? super R, Q> query,
             Predicate<? super A> ended,
             Function<? super A, Optional<String>> failure) {
-        Calls.Call call = new Workflow<A>(
-                Calls.commandThenAwait(type, query, ended), ended, Objects.requireNonNull(failure, "failure"));
+        Calls.Call call = Calls.<R, C, A>commandThenAwait(type, query, ended, failure);
         changing().add(Operation.Kind.COMMAND_THEN_AWAIT, type, queryType, call);
         return this;
     }

@@ -165,7 +165,9 @@ final class OpenApi {
         if (operation.kind() == Operation.Kind.COMMAND_WHEN) {
             parameters.add(waitParameter(operation, "How long to hold the command back while it would find nothing."));
         } else if (operation.kind() == Operation.Kind.COMMAND_THEN_AWAIT) {
-            parameters.add(waitParameter(operation, "How long to wait for the result, after the command is applied."));
+            parameters.add(waitParameter(
+                    operation,
+                    "How long to wait for the result after the command is applied, before the response is 504."));
         }
         ObjectNode responses = success(post, operation);
         JsonNode rejected = Schemas.reference(PROBLEM);
@@ -363,7 +365,7 @@ final class OpenApi {
         if (reply == null) {
             response(responses, "204", "Done.");
         } else {
-            String atTimeout = operation.kind().hasCondition() && !(operation.call() instanceof Workflow<?>)
+            String atTimeout = operation.kind().hasCondition() && operation.kind() != Operation.Kind.COMMAND_THEN_AWAIT
                     ? ", also if the wait has timed out."
                     : ".";
             response(responses, "200", "The reply" + atTimeout)

@@ -117,7 +117,7 @@ final class WaitingTest {
                 Wire caller = new Wire(server.port());
                 Wire reader = new Wire(server.port())) {
             assertThat(post(server.port(), "/add?wait=0", add("line", 1), key).summary())
-                    .isEqualTo("200 null");
+                    .isEqualTo("504 outcome-unknown unknown");
             caller.send("POST", "/add", add("line", 1), key);
             reader.send("GET", "/reached?name=line&goal=3", "");
             spy.awaitWaiters(2);
@@ -247,7 +247,7 @@ final class WaitingTest {
             assertThat(poll.receive().summary()).isEqualTo("304");
             assertThat(until.receive().summary()).isEqualTo("200 null");
             assertThat(when.receive().summary()).isEqualTo("204");
-            assertThat(then.receive().summary()).isEqualTo("200 null");
+            assertThat(then.receive().summary()).isEqualTo("504 outcome-unknown unknown");
             assertThat(events.event()).contains("data: ");
             assertThat(events.event()).isEqualTo(":\n\n");
         }
@@ -373,7 +373,7 @@ final class WaitingTest {
                 Wire when = new Wire(server.port());
                 Wire events = new Wire(server.port())) {
             then.sendLast("1.0", "POST", "/add", add("half", 1));
-            assertThat(then.halfClose().receive().summary()).isEqualTo("200 null");
+            assertThat(then.halfClose().receive().summary()).isEqualTo("504 outcome-unknown unknown");
 
             String path = "/value-of?name=half&wait=30";
             poll.send(

@@ -2,6 +2,8 @@ package io.murmuration.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.http.Counters.Add;
+import io.murmuration.http.Counters.ValueOf;
 import io.murmuration.http.Transfers.Balance;
 import io.murmuration.http.Transfers.Credit;
 import io.murmuration.http.Transfers.Status;
@@ -11,9 +13,12 @@ import io.murmuration.sharding.ShardedService;
 import io.murmuration.testkit.StateMachineTestKit;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** An operation that knows how its workflow fails answers 200 only if that has succeeded. */
+/** An operation that awaits its workflow answers 200 only if that has ended, and is not known to have failed. */
 final class WorkflowsTest {
     @Test
     void aRefundedTransferIsRejectedOnEveryAttempt() throws IOException {
@@ -46,22 +51,28 @@ final class WorkflowsTest {
         return Wire.post(server.port(), "/v1/accounts/ann/transfers", body, "Idempotency-Key: " + to);
     }
 
-    @Test
-    void theOutcomeOfAnUnfinishedWorkflowIsUnknown() throws IOException {
-        String body = Wire.add("workflow", 1);
-        String key = "Idempotency-Key: workflow";
-        try (HttpServer server = TestNode.empty(TestNode.COUNTERS, "")
-                .commandThenAwait(
-                        Counters.Add.class,
-                        Counters.ValueOf.class,
-                        (add, sum) -> new Counters.ValueOf(add.name()),
-                        value -> value > 1,
-                        value -> Optional.empty())
-                .bind()) {
-            assertThat(Wire.post(server.port(), "/add?wait=0", body, key).summary())
-                    .isEqualTo("504 outcome-unknown unknown");
-            TestNode.add("workflow", 1);
-            assertThat(Wire.post(server.port(), "/add", body, key).summary()).isEqualTo("200 \"2\"");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theOutcomeOfAnUnfinishedWorkflowIsUnknown(boolean reportsFailures) throws IOException {
+        String name = "workflow-" + reportsFailures;
+        String body = Wire.add(name, 1);
+        String key = "Idempotency-Key: " + name;
+        BiFunction<Add, Long, ValueOf> query = (add, sum) -> new ValueOf(add.name());
+        HttpApi api = TestNode.empty(TestNode.COUNTERS, "");
+        if (reportsFailures) {
+            api.commandThenAwait(Add.class, ValueOf.class, query, value -> value > 1, value -> Optional.empty());
+        } else {
+            api.commandThenAwait(Add.class, ValueOf.class, query, value -> value > 1);
+        }
+        try (HttpServer server = api.bind()) {
+            for (String path : new String[] {"/add?wait=0", "/add?wait=1"}) {
+                assertThat(Wire.post(server.port(), path, body, key).summary())
+                        .isEqualTo("504 outcome-unknown unknown");
+            }
+            TestNode.add(name, 1);
+            for (String path : new String[] {"/add?wait=0", "/add"}) {
+                assertThat(Wire.post(server.port(), path, body, key).summary()).isEqualTo("200 \"2\"");
+            }
             assertThat(Wire.get(server.port(), "/openapi.json").body()).doesNotContain("also if the wait");
         }
     }

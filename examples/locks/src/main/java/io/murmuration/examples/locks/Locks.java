@@ -7,6 +7,7 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.pcollections.TreePMap;
 
@@ -44,6 +45,9 @@ public record Locks(TreePMap<String, TreePMap<Long, Lease>> lines) {
 
     public record Holder(String lock) implements Question, Query<Optional<Lease>> {}
 
+    /** The leases of one owner in a lock's line, with whose tokens it can leave before its turn. */
+    public record Places(String lock, String owner) implements Question, Query<List<Lease>> {}
+
     public static StateMachine<Locks> machine() {
         return StateMachine.startingFrom(new Locks(TreePMap.empty()))
                 .on(Acquire.class, Locks::acquire)
@@ -52,6 +56,7 @@ public record Locks(TreePMap<String, TreePMap<Long, Lease>> lines) {
                 .on(Expire.class, (locks, expire, meta) -> locks.end(expire.lock(), expire.token()))
                 .answering(Turn.class, (locks, turn) -> locks.ticket(turn.lock(), turn.token()))
                 .answering(Holder.class, (locks, holder) -> locks.holder(holder.lock()))
+                .answering(Places.class, Locks::places)
                 .rejectingOnException()
                 .covering(Change.class, Question.class);
     }
@@ -106,6 +111,12 @@ public record Locks(TreePMap<String, TreePMap<Long, Lease>> lines) {
     private Optional<Lease> holder(String lock) {
         return Optional.ofNullable(lines.get(lock))
                 .map(line -> line.firstEntry().getValue());
+    }
+
+    private List<Lease> places(Places places) {
+        return line(places.lock()).values().stream()
+                .filter(lease -> lease.owner().equals(places.owner()))
+                .toList();
     }
 
     private TreePMap<Long, Lease> line(String lock) {

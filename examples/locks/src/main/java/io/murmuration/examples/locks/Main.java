@@ -29,6 +29,7 @@ public final class Main {
                 .command(Locks.Renew.class)
                 .command(Locks.Release.class)
                 .query(Locks.Holder.class)
+                .query(Locks.Places.class)
                 .bind();
         // sample api ends
     }

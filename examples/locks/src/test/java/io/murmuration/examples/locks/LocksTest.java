@@ -6,6 +6,7 @@ import io.murmuration.examples.locks.Locks.Acquire;
 import io.murmuration.examples.locks.Locks.Expire;
 import io.murmuration.examples.locks.Locks.Holder;
 import io.murmuration.examples.locks.Locks.Lease;
+import io.murmuration.examples.locks.Locks.Places;
 import io.murmuration.examples.locks.Locks.Release;
 import io.murmuration.examples.locks.Locks.Renew;
 import io.murmuration.examples.locks.Locks.Status;
@@ -16,6 +17,7 @@ import io.murmuration.machine.Meta;
 import io.murmuration.testkit.StateMachineTestKit;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
@@ -45,6 +47,13 @@ final class LocksTest {
         assertThat(statusOf(next, ann.reply())).isEqualTo(Status.ENDED);
         assertThat(statusOf(next, cy.reply())).isEqualTo(Status.WAITING);
         next.whenAsked(new Holder("door")).thenAnswer(Optional.of(new Lease(bob.reply(), "bob", TTL.multipliedBy(2))));
+    }
+
+    @Test
+    void anOwnerThatGivesUpWaitingFindsItsTokenAndLeavesTheLine() {
+        Places places = new Places("door", "cy");
+        line.whenAsked(places).thenAnswer(List.of(new Lease(cy.reply(), "cy", TTL)));
+        line.given(new Release("door", cy.reply())).whenAsked(places).thenAnswer(List.of());
     }
 
     @Test
