@@ -15,6 +15,7 @@ import io.murmuration.codec.cbor.DataClass;
 import io.murmuration.codec.cbor.Parsers;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.json.BadValue;
+import io.murmuration.codec.json.CellText;
 import io.murmuration.codec.json.TimeInput;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.machine.internal.ApplicationErrors;
@@ -50,6 +51,7 @@ final class HttpArchitectureTest {
                                 DataClass.class,
                                 Parsers.class,
                                 TimeInput.class,
+                                CellText.class,
                                 BadValue.class,
                                 ValueJson.class,
                                 ClientDetails.class,

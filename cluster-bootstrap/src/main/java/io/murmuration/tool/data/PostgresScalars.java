@@ -97,10 +97,7 @@ record PostgresScalars(Class<?> type, String text, String where, Consumer<String
         }
         BigDecimal exact = decimal(digits);
         if (floating && CellText.isRounded(exact, nearest(digits))) {
-            BigDecimal whole = new BigDecimal(exact.toBigInteger());
-            boolean underflows =
-                    exact.abs().doubleValue() < (type == Float.class ? Float.MIN_NORMAL : Double.MIN_NORMAL);
-            if (underflows || CellText.isRounded(whole, nearest(whole.toString()))) {
+            if (CellText.losesDigits(exact, nearest(digits))) {
                 throw refused(
                         "has more digits than its field keeps. Declare a BigDecimal, or round it.",
                         type == Float.class ? "%s::float4" : "%s::float8");

@@ -1,8 +1,10 @@
 package io.murmuration.http.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.codec.json.CellText;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -52,17 +54,27 @@ final class NumberInput {
         return whole;
     }
 
-    static @Nullable Double floating(JsonNode json) {
-        if (json.isDouble()) {
-            return json.doubleValue();
-        }
+    /** Reads a float or a double with its parser. A float that is narrowed from a double would be rounded twice. */
+    static @Nullable Number floating(JsonNode json, Function<String, Number> parser) {
         BigDecimal decimal = decimal(json);
         if (decimal == null) {
+            if (json.isDouble() && Double.isFinite(json.doubleValue())) {
+                throw new InvalidInput("has an exponent of more than three digits. Write a shorter one.");
+            }
             return null;
         }
-        double nearest = Double.parseDouble(json.asText());
-        if (nearest == 0 && decimal.signum() != 0) {
-            throw new InvalidInput(StrictJson.UNDERFLOW);
+        String text = json.asText();
+        Number nearest = parser.apply(text);
+        if (nearest.doubleValue() == 0 && decimal.signum() != 0) {
+            if (decimal.doubleValue() == 0) {
+                throw new InvalidInput(StrictJson.UNDERFLOW);
+            }
+            return null;
+        } else if (Double.isInfinite(nearest.doubleValue())) {
+            return null;
+        } else if (CellText.losesDigits(decimal, nearest)) {
+            throw new InvalidInput("has more digits than its type keeps, so " + InvalidInput.shorten(text)
+                    + " would become " + nearest + ". Send that number, if it is close enough.");
         }
         return nearest;
     }

@@ -25,7 +25,6 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.DoubleFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
@@ -52,8 +51,8 @@ final class Scalars {
         add(integer(Byte.MIN_VALUE, Byte.MAX_VALUE, n -> (byte) n), byte.class, Byte.class);
         add(integer(Short.MIN_VALUE, Short.MAX_VALUE, n -> (short) n), short.class, Short.class);
         add(integer(Integer.MIN_VALUE, Integer.MAX_VALUE, n -> n), int.class, Integer.class);
-        add(floating("float", n -> (float) n), float.class, Float.class);
-        add(floating("double", n -> n), double.class, Double.class);
+        add(floating("float", Float::valueOf), float.class, Float.class);
+        add(floating("double", Double::valueOf), double.class, Double.class);
         add(quoted("a 64-bit integer", WHOLE, "10", "int64", Scalars::int64), long.class, Long.class);
         add(quoted("an integer", WHOLE, "10", null, NumberInput::whole), BigInteger.class);
         add(
@@ -149,19 +148,11 @@ final class Scalars {
                 Object::toString);
     }
 
-    private static Scalar floating(String format, DoubleFunction<Number> narrow) {
+    private static Scalar floating(String format, Function<String, Number> parser) {
         return new Scalar(
-                "a number within the range of a " + format,
+                "a number within the range and precision of a " + format,
                 schema("number").put("format", format),
-                in -> {
-                    Double wide = NumberInput.floating(in);
-                    if (wide == null) {
-                        return null;
-                    }
-                    Number value = narrow.apply(wide);
-                    boolean vanished = value.doubleValue() == 0 && wide != 0;
-                    return Double.isFinite(value.doubleValue()) && !vanished ? value : null;
-                },
+                in -> NumberInput.floating(in, parser),
                 Object::toString);
     }
 

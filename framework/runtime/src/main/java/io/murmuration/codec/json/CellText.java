@@ -2,6 +2,7 @@ package io.murmuration.codec.json;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.RoundingMode;
 import java.time.Month;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -121,9 +122,25 @@ public final class CellText {
 
     /** Whether a finite float or double differs from a number within the digits that were written. */
     public static boolean isRounded(BigDecimal exact, Number nearest) {
+        if (new BigDecimal(nearest.toString()).compareTo(exact) == 0) {
+            return false;
+        }
         BigDecimal error = new BigDecimal(nearest.doubleValue()).subtract(exact).abs();
-        return error.compareTo(exact.stripTrailingZeros().ulp()) >= 0
-                && new BigDecimal(nearest.toString()).compareTo(exact) != 0;
+        return error.compareTo(exact.stripTrailingZeros().ulp()) >= 0;
+    }
+
+    /**
+     * Whether a finite float or double loses more of a number than the end of a long fraction: a digit before the
+     * point, or any digit of a number that is too close to zero for the type's full precision.
+     */
+    public static boolean losesDigits(BigDecimal exact, Number nearest) {
+        boolean single = nearest instanceof Float;
+        if (exact.abs().doubleValue() < (single ? Float.MIN_NORMAL : Double.MIN_NORMAL)) {
+            return isRounded(exact, nearest);
+        }
+        BigDecimal whole = exact.scale() > 0 ? exact.setScale(0, RoundingMode.DOWN) : exact;
+        boolean wholeIsRounded = single ? isRounded(whole, whole.floatValue()) : isRounded(whole, whole.doubleValue());
+        return wholeIsRounded && isRounded(exact, nearest);
     }
 
     public static boolean truth(String text) {
