@@ -22,7 +22,7 @@ final class Admission {
     private final BodyBudget budget;
     private final Executor dispatcher;
 
-    /** Null without partitions. It counts the waiters whose partition is not known yet, by tenant. */
+    /** Null without partitions. It counts the waiters whose partition is not known yet, by caller. */
     private final @Nullable FairShare arriving;
 
     private final Set<Object> evicted = new HashSet<>();
@@ -42,20 +42,12 @@ final class Admission {
     }
 
     /** Counts an exchange until it has finished, or throws a {@link Refusal}. */
-    void admit(Exchange exchange) {
-        admit(
-                exchange,
-                exchange.waits()
-                        ? exchange.caller().tenant().orElse(exchange.caller().name())
-                        : "");
-    }
-
-    private synchronized void admit(Exchange exchange, String tenant) {
+    synchronized void admit(Exchange exchange) {
         Pool pool = exchange.waits() ? waiters : requests;
         if (closed) {
             throw new Refusal(Failures.stopping(Problem.Outcome.NOT_APPLIED));
         } else if ((arriving != null && exchange.waits())
-                ? !arriving.take(exchange, tenant, 1, pool.max(), 0)
+                ? !arriving.take(exchange, exchange.caller().name(), 1, pool.max(), 0)
                 : pool.open().size() >= pool.max()) {
             throw overloaded("This node already has " + pool.max() + " " + pool.name() + " in flight.");
         }

@@ -1,74 +1,45 @@
 package io.murmuration.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.murmuration.Feed;
 import io.murmuration.core.apply.feed.FeedOffset;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
- * The id of a feed's server-sent event, which lists the offset of each shard of its stream. It may end with the
- * caller's {@linkplain FeedFilter#homes homes}. Callers store it, so its form must never change.
+ * The id of a feed's server-sent event, which lists the offset of each shard of its stream. Callers store it, so every
+ * form that a release has sent must stay readable.
  */
 final class FeedIds {
     /** Keeps an id within 4 KiB, which is half of what nginx and Pekko HTTP allow a header or a URL by default. */
     static final int SHARDS_MAX = 64;
 
-    /** Stands for more homes than an id can list. */
-    static final List<String> MANY_HOMES = List.of("");
-
-    static final int HOMES_MAX = 32;
-
-    /** They take about 1 KiB of an id. */
-    private static final int HOMES_BYTES_MAX = 700;
-
     /** Stands for the offset of a shard whose state is still to be sent. */
     static final String STATE = "state";
 
     private static final String SEPARATOR = "_";
-    private static final String BEFORE_HOME = "~";
+
+    /** Ends the offsets in an id of 0.6.0, which lists partitions after them. */
+    private static final String END = "~";
+
     private static final Set<String> FOR_ALL_SHARDS = Set.of(Feed.START, Feed.OLDEST, Feed.NEWEST, STATE);
 
     private FeedIds() {}
 
-    static String of(List<String> offsets, List<String> homes) {
-        StringBuilder id = new StringBuilder(String.join(SEPARATOR, offsets));
-        for (String home : homes) {
-            id.append(BEFORE_HOME)
-                    .append(Base64.getUrlEncoder().withoutPadding().encodeToString(home.getBytes(UTF_8)));
-        }
-        return id.toString();
+    static String of(List<String> offsets) {
+        return String.join(SEPARATOR, offsets);
     }
 
-    /** Throws a {@link Refusal} if they are malformed. */
-    static List<String> homesIn(String id) {
-        try {
-            return bounded(Stream.of(id.split(BEFORE_HOME, -1))
-                    .skip(1)
-                    .map(home -> new String(Base64.getUrlDecoder().decode(home), UTF_8))
-                    .toList());
-        } catch (IllegalArgumentException invalid) {
-            throw new Refusal(Problem.Code.INVALID, "The id is invalid. Use the id of an event.");
-        }
-    }
-
-    /** Returns these homes, or {@link #MANY_HOMES} if an id cannot list them. */
-    static List<String> bounded(List<String> homes) {
-        boolean fit = homes.size() <= HOMES_MAX
-                && !homes.contains("")
-                && String.join("", homes).getBytes(UTF_8).length <= HOMES_BYTES_MAX;
-        return fit || homes.size() == 1 ? homes : MANY_HOMES;
+    /** Returns the offset of a partition's shard, also from an id of all shards, or throws a {@link Refusal}. */
+    static String parseOne(String id, int shard, int shards, ExposedFeed feed) {
+        return split(id).size() == shards
+                ? parse(id, shards, feed).get(shard)
+                : parse(id, 1, feed).getFirst();
     }
 
     /** Returns an offset for each shard, or throws a {@link Refusal}. */
     static List<String> parse(String id, int shards, ExposedFeed feed) {
-        List<String> offsets = FOR_ALL_SHARDS.contains(id)
-                ? Collections.nCopies(shards, id)
-                : List.of(id.split(BEFORE_HOME, -1)[0].split(SEPARATOR, -1));
+        List<String> offsets = FOR_ALL_SHARDS.contains(id) ? Collections.nCopies(shards, id) : split(id);
         try {
             offsets.stream()
                     .filter(offset -> !(feed.withState() && offset.equals(STATE)))
@@ -84,6 +55,10 @@ final class FeedIds {
                             + remedy(feed));
         }
         return offsets;
+    }
+
+    private static List<String> split(String id) {
+        return List.of(id.split(END, -1)[0].split(SEPARATOR, -1));
     }
 
     static String remedy(ExposedFeed feed) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes the next events of one stream from its shards in turn. It keeps offsets instead of events, and works only on
  * demand, so a stream that is not read costs little. It reads a shard itself only for the state, and for events that
- * the {@link EventCache} lacks. It skips the events that its caller may not see. Thread-safe.
+ * the {@link EventCache} lacks. A stream of one partition skips the events of the others. Thread-safe.
  */
 final class FeedMerge {
     private static final int OPENING_READS_MAX = 8;
@@ -64,7 +64,10 @@ final class FeedMerge {
 
     private final List<Lane> lanes = new ArrayList<>();
     private final List<String> offsets;
-    private final FeedFilter filter;
+
+    /** Null if the stream has the events of all partitions. */
+    private final @Nullable String partition;
+
     private final BodyBudget budget;
     private final Executor dispatcher;
     private final KillSwitch connection;
@@ -84,22 +87,19 @@ final class FeedMerge {
 
     FeedMerge(
             ActorSystem system,
-            FeedFilter filter,
+            @Nullable String partition,
             List<SharedShard> shards,
             List<String> offsets,
             KillSwitch connection) {
         shards.forEach(shard -> lanes.add(new Lane(lanes.size(), shard)));
         this.offsets = new ArrayList<>(offsets);
-        this.filter = filter;
+        this.partition = partition;
         this.budget = BodyBudget.of(system);
         this.dispatcher = system.dispatcher();
         this.connection = connection;
     }
 
-    /**
-     * Returns the id once each shard has confirmed its own, so that no id contains newest. A caller that sees only some
-     * partitions may have none in a silent shard, so that one's offset is confirmed when it is read.
-     */
+    /** Returns the id once each shard has confirmed its own, so that no id contains newest. */
     synchronized CompletableFuture<String> open() {
         CompletableFuture<?>[] reads = new CompletableFuture<?>[OPENING_READS_MAX];
         Arrays.fill(reads, CompletableFuture.completedFuture(null));
@@ -118,18 +118,13 @@ final class FeedMerge {
     }
 
     private synchronized String id() {
-        return FeedIds.of(offsets, filter.homes());
+        return FeedIds.of(offsets);
     }
 
     private synchronized CompletableFuture<Void> confirm(Lane lane) {
         FeedCursor<?> cursor = eventsOf(lane, 1);
-        boolean mayLag =
-                !filter.seesAll() && lanes.size() > 1 && !offsetOf(lane).equals(Feed.NEWEST);
-        CompletableFuture<String> start = cursor.next().thenApply(items -> startOf(cursor, items));
-        if (mayLag) {
-            var _ = start.completeOnTimeout(offsetOf(lane), READ_TURN_MILLIS, TimeUnit.MILLISECONDS);
-        }
-        return start.thenAccept(offset -> {
+        return cursor.next().thenAccept(items -> {
+            String offset = startOf(cursor, items);
             cursor.close();
             moveTo(lane, offset);
         });
@@ -137,7 +132,7 @@ final class FeedMerge {
 
     private FeedCursor<?> eventsOf(Lane lane, int bytes) {
         FeedCursor<?> cursor = use(lane, lane.shard.events(offsetOf(lane), bytes));
-        return filter.seesAll() ? cursor : cursor.passingDropped(lane.shard.partitions, filter::needs);
+        return partition == null ? cursor : cursor.passingDropped(lane.shard.partitions, partition::equals);
     }
 
     /** The offset before a cursor's first page, which is past the requested one if it has passed dropped events. */
@@ -208,7 +203,7 @@ final class FeedMerge {
             Object end = lane.shard.end();
             EventCache.Event event = lane.reading ? null : lane.shard.cachedAfter(offsetOf(lane));
             if (event != null) {
-                if (!filter.sees(event.partition())) {
+                if (partition != null && !partition.equals(event.partition())) {
                     moveTo(lane, event.offset());
                     skippedBytes += event.bytes();
                 } else if (!addEvent(lane, event, text)) {

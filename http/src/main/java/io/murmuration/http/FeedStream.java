@@ -23,7 +23,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** Answers one request for the feed of a shard or of a whole service, with server-sent events. */
+/** Answers one request for the feed of a partition, a shard or a whole service, with server-sent events. */
 final class FeedStream {
     static final String SHARD = "shard";
     static final String PARTITION = "partition";
@@ -64,51 +64,59 @@ final class FeedStream {
                     "This path has only the parameters " + (partitions.isDeclared() ? "partition, " : "")
                             + "shard and after.");
         }
+        // A browser reconnects with the same URL.
+        String last = Headers.single(request, EventStream.LAST_ID);
+        String after = last == null || last.isEmpty() ? given : last;
+        List<SharedShard> chosen;
+        List<String> offsets;
         if (partition.isPresent()) {
+            int number = ((ClientDetails) api.client()).shardOfPartition(partition.get());
+            chosen = List.of(all.get(number));
+            offsets = List.of(FeedIds.parseOne(after, number, shards, exposed));
             if (shard.isPresent()
-                    || given.equals(FeedIds.STATE)
+                    || offsets.contains(FeedIds.STATE)
                     || !partitions.ofKey(partition.get()).equals(partition.get())) {
                 throw new Refusal(
                         Problem.Code.INVALID,
                         "The parameter partition takes the text before a key's separator, and"
                                 + " excludes shard and after=state.");
             }
-            shard = OptionalInt.of(((ClientDetails) api.client()).shardOfPartition(partition.get()));
+        } else {
+            chosen = wholeShards(caller, all, shard);
+            offsets = FeedIds.parse(after, chosen.size(), exposed);
         }
-        if (shard.isEmpty() && shards > FeedIds.SHARDS_MAX) {
-            throw new Refusal(
-                    Problem.Code.INVALID,
-                    "One stream carries at most " + FeedIds.SHARDS_MAX + " shards, and this service has " + shards
-                            + ". Open one for each, with the parameter shard from 0 to " + (shards - 1) + ".");
-        }
-        // A browser reconnects with the same URL.
-        String last = Headers.single(request, EventStream.LAST_ID);
-        String after = last == null || last.isEmpty() ? given : last;
-        List<SharedShard> chosen = shard.isEmpty() ? all : List.of(all.get(shard.getAsInt()));
-        List<String> offsets = FeedIds.parse(after, chosen.size(), exposed);
         for (int at = 0; at < chosen.size(); at++) {
             asked.add(new HttpApi.FeedRequest(
                     exposed.name(), chosen.get(at).number, offsets.get(at).equals(FeedIds.STATE)));
         }
-        FeedFilter filter = new FeedFilter(caller, partition.orElse(null), FeedIds.homesIn(after));
-        this.merge = new FeedMerge(api.system(), filter, chosen, offsets, connection);
+        this.merge = new FeedMerge(api.system(), partition.orElse(null), chosen, offsets, connection);
         this.exchange = new Exchange(
                 api.client(), caller, EventStream.options(request, api.settings()), CallTimeout.of(request, api), null);
         this.shard = chosen.size() == 1 ? chosen.get(0).number : ClientDetails.ALL_SHARDS;
-        // If each unknown caller counted alone, a tenant with many users would evict the streams of a small one.
-        this.payer = partitions.isDeclared() ? partition.or(caller::tenant).orElseGet(partitions::unconfined) : null;
+        this.payer = partitions.isDeclared() ? partition.orElseGet(partitions::unconfined) : null;
         asked.forEach(exchange::authorize);
         partition.map(Scope.OnePartition::new).ifPresent(exchange::authorize);
-        // At once, because a refusal at its next event would show when another tenant publishes.
-        List<String> allowed =
-                filter.listedHomes().stream().filter(caller::sees).toList();
-        if (!allowed.equals(filter.listedHomes())) {
+    }
+
+    /**
+     * The shards of a stream that names no partition. A confined caller cannot have one: the rule refuses a suspended
+     * partition just as it does another tenant's, so the stream would skip events that the caller needs later.
+     */
+    private static List<SharedShard> wholeShards(Caller caller, List<SharedShard> all, OptionalInt shard) {
+        if (caller.isScoped()) {
             throw new Refusal(
-                    Problem.Code.FORBIDDEN,
-                    "This id follows a partition that this caller may not use now. Resume when the access has"
-                            + " returned. To skip that partition's events instead, resume after the id "
-                            + FeedIds.of(offsets, allowed));
+                    Problem.Code.INVALID,
+                    "This feed needs the parameter partition, as in partition=acme, and takes no shard. Open a stream"
+                            + " for each of your partitions. Each can resume after the id that you have stored.");
+        } else if (shard.isPresent()) {
+            return List.of(all.get(shard.getAsInt()));
+        } else if (all.size() > FeedIds.SHARDS_MAX) {
+            throw new Refusal(
+                    Problem.Code.INVALID,
+                    "One stream carries at most " + FeedIds.SHARDS_MAX + " shards, and this service has " + all.size()
+                            + ". Open one for each, with the parameter shard from 0 to " + (all.size() - 1) + ".");
         }
+        return all;
     }
 
     Exchange exchange() {

@@ -37,7 +37,7 @@ record FeedText(FeedJson json) {
         return message("state", null, merged ? data.put("shard", state.shard()) : data);
     }
 
-    /** Moves a consumer's id past events that it may not see. */
+    /** Moves a consumer's id past the events of other partitions. */
     static String offset(String id) {
         return message("offset", id, object());
     }

@@ -170,8 +170,8 @@ public final class HttpApi {
 
     /**
      * Exposes the {@link io.murmuration.Feed} as server-sent events at {@code GET /name}. A stream has one shard, or
-     * all of a service with up to 64. A caller gets the events of all keys, unless {@link #scoping} filters them.
-     * {@link #authorizing} can refuse the whole {@link FeedRequest}.
+     * all of a service with up to 64. A caller gets the events of all keys, unless it names one partition, as
+     * {@link #scoping} requires. {@link #authorizing} can refuse the whole {@link FeedRequest}.
      *
      * @param name the path: lower-case letters and digits, with hyphens between words
      * @param events the type that the machine has declared with {@code publishing}
@@ -318,8 +318,8 @@ public final class HttpApi {
 
     /**
      * Confines each caller to some partitions, such as those of its tenant. A command, query, page or wait gets the
-     * status 403 unless it stays in one partition that the rule allows, and a feed sends only the events of such
-     * partitions. The API does not start if it has no authentication, or exposes something that cannot be confined.
+     * status 403 unless it stays in one partition that the rule allows, and a stream of a feed must name such a
+     * partition. The API does not start if it has no authentication, or exposes something that cannot be confined.
      *
      * @param allowed tests the caller's name and a partition. If it throws, the request fails and has no effect
      * @return this builder

@@ -249,28 +249,7 @@ final class OpenApi {
         ObjectNode get = object().put("operationId", newId(feed.name(), ""))
                 .put("summary", "Follow " + feed.type().getSimpleName());
         get.putArray("tags").add("feeds");
-        get.putArray("parameters")
-                .add(parameter(
-                        FeedStream.SHARD,
-                        "query",
-                        "One shard, from 0. Without it, the stream has all shards of a service with at most "
-                                + FeedIds.SHARDS_MAX + ".",
-                        typed("integer").put("minimum", 0)))
-                .add(parameter(
-                        FeedStream.AFTER,
-                        "query",
-                        "The id of an event, start, oldest" + (feed.withState() ? ", newest or state." : " or newest."),
-                        typed("string").put("default", "start")))
-                .add(parameter(EventStream.LAST_ID, "header", "Takes the place of after.", typed("string")));
-        if (Scope.partitionsOf(api.client()).isDeclared()) {
-            get.withArray("parameters")
-                    .add(parameter(
-                            FeedStream.PARTITION,
-                            "query",
-                            "One partition, in place of shard. The stream then has only its events, and"
-                                    + " depends on no other shard.",
-                            typed("string")));
-        }
+        addFeedParameters(get.putArray("parameters"), feed);
         ObjectNode event = typed("object");
         ObjectNode fields = event.putObject("properties");
         fields.set("key", typed("string"));
@@ -290,6 +269,38 @@ final class OpenApi {
         problem(responses, "410", "The events after the offset were trimmed or lost, or the service was resharded.");
         addCommonProblems(responses);
         return get;
+    }
+
+    private void addFeedParameters(ArrayNode parameters, ExposedFeed feed) {
+        boolean scoped = api.access().scope() != null;
+        parameters.add(
+                scoped
+                        ? parameter(
+                                        FeedStream.PARTITION,
+                                        "query",
+                                        "The partition whose events the stream has. Open one stream for each.",
+                                        typed("string"))
+                                .put("required", true)
+                        : parameter(
+                                FeedStream.SHARD,
+                                "query",
+                                "One shard, from 0. Without it, the stream has all shards of a service with at most "
+                                        + FeedIds.SHARDS_MAX + ".",
+                                typed("integer").put("minimum", 0)));
+        parameters.add(parameter(
+                FeedStream.AFTER,
+                "query",
+                "The id of an event, start, oldest" + (feed.withState() ? ", newest or state." : " or newest."),
+                typed("string").put("default", "start")));
+        parameters.add(parameter(EventStream.LAST_ID, "header", "Takes the place of after.", typed("string")));
+        if (!scoped && Scope.partitionsOf(api.client()).isDeclared()) {
+            parameters.add(parameter(
+                    FeedStream.PARTITION,
+                    "query",
+                    "One partition, in place of shard. The stream then has only its events, and depends on no other"
+                            + " shard.",
+                    typed("string")));
+        }
     }
 
     private static String camelCase(String name) {

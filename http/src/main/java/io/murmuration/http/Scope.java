@@ -7,11 +7,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.ApplicationErrors;
 import io.murmuration.machine.internal.ClientDetails;
 import io.murmuration.machine.internal.Partitions;
-import java.util.List;
-import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +25,7 @@ record Scope(BiPredicate<String, String> rule, @Nullable StateMachine<?> machine
         return machine == null ? Partitions.NONE : Partitions.of(machine);
     }
 
-    Partitions partitions() {
+    private Partitions partitions() {
         return machine == null ? Partitions.NONE : Partitions.of(machine);
     }
 
@@ -52,7 +48,7 @@ record Scope(BiPredicate<String, String> rule, @Nullable StateMachine<?> machine
     /** Throws unless the request stays in one of the caller's partitions. */
     void check(String caller, Object request) {
         if (request instanceof HttpApi.FeedRequest feed && !feed.state()) {
-            return; // Its stream tests each event.
+            return; // Its stream must also pass as OnePartition.
         }
         String partition = request instanceof OnePartition one ? one.name() : partitionOf(request);
         if (partition == null) {
@@ -79,48 +75,7 @@ record Scope(BiPredicate<String, String> rule, @Nullable StateMachine<?> machine
         }
     }
 
-    /** Recognizes acme in acme/ann and in ann@acme, so that its users have slots of their own. Null otherwise. */
-    @Nullable
-    String tenantOf(String caller) {
-        for (String part : candidatesIn(caller)) {
-            try {
-                if (allows(caller, part)) {
-                    return part;
-                }
-            } catch (IllegalStateException unknownToRule) {
-                // It was only a guess.
-            }
-        }
-        return null;
-    }
-
-    /**
-     * Like {@link #tenantOf}, but also while the rule refuses the partition. The domain of a mail address counts only
-     * if it is allowed, because that caller may be another tenant's guest.
-     */
-    Set<String> statedBy(String caller) {
-        String tenant = tenantOf(caller);
-        return tenant != null
-                ? Set.of(tenant)
-                : candidatesIn(caller).stream()
-                        .filter(part -> !isMailDomain(caller, part))
-                        .collect(Collectors.toSet());
-    }
-
-    static boolean isMailDomain(String caller, String partition) {
-        return partition.contains(".") && caller.endsWith("@" + partition);
-    }
-
-    private List<String> candidatesIn(String caller) {
-        return Stream.of(
-                        partitions().ofKey(caller),
-                        Partitions.at('/').ofKey(caller),
-                        caller.substring(caller.lastIndexOf('@') + 1))
-                .filter(part -> !part.equals(caller) && partitions().ofKey(part).equals(part))
-                .toList();
-    }
-
-    boolean allows(String caller, String partition) {
+    private boolean allows(String caller, String partition) {
         try {
             return rule.test(caller, partition);
         } catch (Throwable any) {

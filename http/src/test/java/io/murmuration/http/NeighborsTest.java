@@ -74,7 +74,7 @@ final class NeighborsTest {
     }
 
     private static String idAfterOneEvent(HttpServer server, GroupClient client) throws IOException {
-        try (EventReader ann = new EventReader(server, "/posts?after=newest", ANN)) {
+        try (EventReader ann = new EventReader(server, "/posts?partition=ann&after=newest", ANN)) {
             post(client, "ann/first", "", 1);
             ann.keys(1);
             return ann.lastId;
@@ -88,15 +88,15 @@ final class NeighborsTest {
             String id = idAfterOneEvent(server, group);
             post(group, "bob", "x".repeat(8_000), 10);
             post(group, "ann/second", "", 1);
-            try (EventReader ann = new EventReader(server, "/posts?after=" + id, ANN)) {
+            try (EventReader ann = new EventReader(server, "/posts?partition=ann&after=" + id, ANN)) {
                 assertThat(ann.keys(1)).containsExactly("ann/second");
-                String withoutPartition = id.substring(0, id.indexOf('~'));
-                assertThat(Wire.get(server.port(), "/posts?after=" + withoutPartition, BOB)
+                assertThat(Wire.get(server.port(), "/posts?partition=bob&after=" + id, BOB)
                                 .status())
                         .isEqualTo(410);
             }
             post(group, "bob", "x".repeat(8_000), 10);
-            assertThat(Wire.get(server.port(), "/posts?after=" + id, ANN).status())
+            assertThat(Wire.get(server.port(), "/posts?partition=ann&after=" + id, ANN)
+                            .status())
                     .isEqualTo(410);
         }
     }
@@ -109,8 +109,8 @@ final class NeighborsTest {
         post(group, "ann/after", "", 1);
         UNREADABLE.add("bad");
         try (HttpServer server = bind(group);
-                EventReader ann = new EventReader(server, "/posts", ANN);
-                EventReader bob = new EventReader(server, "/posts", BOB)) {
+                EventReader ann = new EventReader(server, "/posts?partition=ann", ANN);
+                EventReader bob = new EventReader(server, "/posts?partition=bob", BOB)) {
             assertThat(ann.keys(1)).containsExactly("ann/after");
             assertThat(bob.keys(1)).containsExactly("bob/before");
             assertThat(bob.next("problem").get("status").asInt()).isEqualTo(500);
@@ -133,7 +133,7 @@ final class NeighborsTest {
             var _ = service.query(new Block(elsewhere), Gate.LONG);
             await().atMost(Gate.LONG).until(blocked::isDone);
             post(service, "ann/second", "", 1);
-            try (EventReader ann = new EventReader(server, "/posts?after=" + id, ANN)) {
+            try (EventReader ann = new EventReader(server, "/posts?partition=ann&after=" + id, ANN)) {
                 assertThat(ann.keys(1)).containsExactly("ann/second");
             } finally {
                 opened.complete(true);

@@ -41,7 +41,7 @@ final class ScopeMutantsIT {
                 new Mutant(
                         "an unfiltered feed",
                         "FeedMerge.java",
-                        "!filter.sees(event.partition())",
+                        "!partition.equals(event.partition())",
                         "false",
                         "streamsThatShareAFeedGetOnlyTheirOwnEvents",
                         "t1x0/a"),

@@ -2,7 +2,6 @@ package io.murmuration.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.Group;
@@ -12,6 +11,7 @@ import io.murmuration.Replica;
 import io.murmuration.http.Wallets.Balance;
 import io.murmuration.http.Wallets.Deposit;
 import io.murmuration.http.Wallets.Deposited;
+import io.murmuration.machine.internal.ClientDetails;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +38,9 @@ class ScopeTest {
     private static final String BOB = "Authorization: Bearer bob";
     private static final String KEY = "Idempotency-Key: 1";
     private static final String FORBIDDEN = "403 forbidden not-applied";
-    private static final String FEED = "/deposits?after=newest";
+    private static final String FEED = "/deposits?after=newest&partition=";
+    private static final String OWN_FEED = FEED + "OWN";
+    private static final String OTHER_FEED = FEED + "OTHER";
     private static final AtomicInteger TESTS = new AtomicInteger();
     private static final Replica<?> GROUP = TestNode.NODE.start(Group.of("wallets", Wallets.machine()));
 
@@ -132,11 +136,24 @@ class ScopeTest {
         return client().query(new Balance(text(wallet))).toCompletableFuture().join();
     }
 
+    private ClientDetails shards() {
+        return (ClientDetails) client();
+    }
+
+    /** A third tenant in a given shard. */
+    private String partitionIn(int shard) {
+        return Stream.iterate(0, number -> number + 1)
+                .map(number -> own + "-" + number)
+                .filter(partition -> shards().shardOfPartition(partition) == shard)
+                .findFirst()
+                .orElseThrow();
+    }
+
     @Test
     void declaredPathsAreConfinedToo() throws IOException {
         assertThat(get("/v1/wallets/OWN%2Fa").summary()).isEqualTo("200 0");
         assertThat(get("/v1/wallets/OTHER%2Fa").summary()).isEqualTo(FORBIDDEN);
-        assertThat(get("/v1/deposits?after=newest").status()).isEqualTo(200);
+        assertThat(get("/v1/deposits?after=newest&partition=OWN").status()).isEqualTo(200);
         assertThat(Wire.get(server.port(), "/v1/deposits").status()).isEqualTo(401);
         assertThat(get("/openapi.json").json().findValues("responses")).allMatch(each -> each.has("403"));
     }
@@ -254,32 +271,23 @@ class ScopeTest {
 
     @Test
     void aStreamOfOnePartitionNeedsOnlyItsShard() throws IOException {
-        try (EventReader ann = new EventReader(server, text(FEED + "&partition=OWN"), ANN)) {
+        try (EventReader ann = new EventReader(server, text(OWN_FEED), ANN)) {
             deposit("OTHER/a", "OWN/a");
             assertThat(ann.keys(1)).containsExactly(own + "/a");
             assertThat(ann.lastId).doesNotContain("_");
         }
-        assertThat(get(FEED + "&partition=OTHER").summary()).isEqualTo(FORBIDDEN);
-        assertThat(get(FEED + "&partition=OWN/a").status()).isEqualTo(400);
+        assertThat(get(OTHER_FEED).summary()).isEqualTo(FORBIDDEN);
+        assertThat(get(OWN_FEED + "/a").status()).isEqualTo(400);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/balance/events?wallet=OTHER/a", "/by-key/events?prefix=OTHER/", FEED})
+    @ValueSource(strings = {"/balance/events?wallet=OTHER/a", "/by-key/events?prefix=OTHER/", OTHER_FEED})
     void theTenantWithMostStreamsPaysForAnothers(String flood) throws IOException {
-        assertFloodPays(flood, other + "/user");
-    }
-
-    @Test
-    void callersWhoseNamesStateNoTenantPayTogether() throws IOException {
-        assertFloodPays(FEED, "user");
-    }
-
-    private void assertFloodPays(String flood, String name) throws IOException {
         List<Wire> open = new ArrayList<>();
         try (HttpServer small = bind("waiters-max = 6")) {
             Wire.Reply reply;
             do {
-                names.put("user" + open.size(), name + open.size());
+                names.put("user" + open.size(), other + "/user" + open.size());
                 open.add(new Wire(small.port())
                         .send("GET", text(flood), "", "Authorization: Bearer user" + open.size()));
                 reply = open.get(open.size() - 1).receive();
@@ -287,7 +295,7 @@ class ScopeTest {
             assertThat(reply.summary()).isEqualTo("503 overloaded not-applied");
             assertThat(open).hasSizeBetween(6, 7);
 
-            try (EventReader feed = new EventReader(small, FEED, ANN);
+            try (EventReader feed = new EventReader(small, text(OWN_FEED), ANN);
                     EventReader watch = new EventReader(small, text("/balance/events?wallet=OWN/a"), ANN)) {
                 watch.next("message");
                 Wire newest = open.get(open.size() - 2);
@@ -320,8 +328,8 @@ class ScopeTest {
     @Test
     void streamsThatShareAFeedGetOnlyTheirOwnEvents() throws IOException {
         String id;
-        try (EventReader ann = new EventReader(server, FEED, ANN);
-                EventReader bob = new EventReader(server, FEED, BOB)) {
+        try (EventReader ann = new EventReader(server, text(OWN_FEED), ANN);
+                EventReader bob = new EventReader(server, text(OTHER_FEED), BOB)) {
             deposit("OTHER/a", 20_000);
             deposit("OWN/a", "OTHER/b", "OWN");
             assertThat(ann.keys(1)).containsExactly(own + "/a");
@@ -331,20 +339,22 @@ class ScopeTest {
         }
         // This server has no event in its cache.
         try (HttpServer second = bind("");
-                EventReader ann = new EventReader(second, FEED, ANN, "Last-Event-ID: " + id);
-                EventReader bob = new EventReader(second, "/deposits?after=oldest", BOB)) {
+                EventReader ann = new EventReader(second, text(OWN_FEED), ANN, "Last-Event-ID: " + id);
+                EventReader bob = new EventReader(second, text("/deposits?after=oldest&partition=OTHER"), BOB)) {
             assertThat(ann.keys(1)).containsExactly(own);
             assertThat(bob.keys(2)).containsExactly(other + "/a", other + "/b");
         }
-        assertThat(get("/deposits?after=state").status()).isEqualTo(400);
+        assertThat(get("/deposits?after=state&partition=OWN").status()).isEqualTo(400);
     }
 
     @Test
     void aQuietTenantsIdReachesTheEndOfTheFeed() throws IOException {
+        String neighbor = partitionIn(shards().shardOfPartition(own));
+        names.put("bob", neighbor + "/bob");
         try (HttpServer brisk = bind("wait-max = 1s");
-                EventReader ann = new EventReader(brisk, FEED, ANN);
-                EventReader bob = new EventReader(brisk, FEED, BOB)) {
-            deposit("OTHER/a");
+                EventReader ann = new EventReader(brisk, text(OWN_FEED), ANN);
+                EventReader bob = new EventReader(brisk, FEED + neighbor, BOB)) {
+            deposit(neighbor + "/a");
             bob.next("message");
             assertThat(ann.next("offset")).hasToString("{}");
             assertThat(ann.lastId).isEqualTo(bob.lastId);
@@ -353,15 +363,13 @@ class ScopeTest {
 
     @Test
     void aStreamThatSkipsMuchSendsItsIdWithoutWaiting() throws IOException {
-        try (EventReader ann = new EventReader(server, FEED, ANN)) {
+        String neighbor = partitionIn(shards().shardOfPartition(own));
+        try (EventReader ann = new EventReader(server, text(OWN_FEED), ANN)) {
             for (int event = 0; event < 4; event++) {
-                deposit("OTHER/a", FeedMerge.SKIPPED_BYTES_MAX / 4);
+                deposit(neighbor + "/a", FeedMerge.SKIPPED_BYTES_MAX / 4);
             }
             deposit("OWN/a");
-            // Shards have no common order.
-            if (client() instanceof Replica<?>) {
-                ann.next("offset");
-            }
+            ann.next("offset");
             assertThat(ann.keys(1)).containsExactly(own + "/a");
         }
     }
@@ -369,7 +377,7 @@ class ScopeTest {
     @ParameterizedTest
     @CsvSource({"expired, 401", "renamed, 401", "no keys, 503", "rule throws, 500"})
     void streamsEndWhenTheirCallerCannotBeConfirmed(String change, int status) throws IOException {
-        try (EventReader feed = new EventReader(server, FEED, ANN);
+        try (EventReader feed = new EventReader(server, text(OWN_FEED), ANN);
                 EventReader watch = new EventReader(server, text("/balance/events?wallet=OWN/a"), ANN)) {
             watch.next("message");
             switch (change) {
@@ -395,189 +403,73 @@ class ScopeTest {
     }
 
     @Test
-    @Timeout(60)
-    void aFeedEndsInsteadOfSkippingTheEventsOfASuspendedTenant() throws IOException {
-        String id;
-        try (EventReader feed = new EventReader(server, FEED, ANN)) {
-            deposit("OWN/a");
-            feed.next("message");
-            id = "Last-Event-ID: " + feed.lastId;
-            granted = partition -> false;
-            deposit("OWN/b");
-            assertThat(feed.next("problem").get("status").asInt()).isEqualTo(403);
+    void aFeedNeedsAPartitionEvenIfTheCallersNameStatesOne() throws IOException {
+        for (String path : List.of("/deposits", "/deposits?shard=0", "/v1/deposits?after=oldest")) {
+            Wire.Reply refused = get(path);
+            assertThat(refused.summary()).as(path).isEqualTo("400 invalid not-applied");
+            assertThat(refused.body()).contains("needs the parameter partition");
         }
-        try (EventReader early = new EventReader(server, FEED, ANN, id)) {
-            assertThat(early.next("problem").get("status").asInt()).isEqualTo(403);
-        }
-        granted = partition -> true;
-        try (EventReader resumed = new EventReader(server, FEED, ANN, id)) {
-            assertThat(resumed.keys(1)).containsExactly(own + "/b");
-        }
+        JsonNode parameters = get("/openapi.json").json().at("/paths/~1deposits/get/parameters");
+        assertThat(parameters.findValuesAsText("name")).containsExactly("partition", "after", "Last-Event-ID");
+        assertThat(parameters.at("/0/required").asBoolean()).isTrue();
     }
 
-    @Test
-    void aGuestSkipsTheEventsOfItsMailDomain() throws IOException {
-        try (HttpServer guests = TestNode.empty(client(), "")
-                        .feed("deposits", Deposited.class)
-                        .bearerTokens(token -> Optional.of(token + "@" + other + ".com"))
-                        .scoping((caller, partition) -> partition.equals(own))
-                        .bind();
-                EventReader feed = new EventReader(guests, FEED, ANN)) {
-            deposit("OTHER.com/a", "OWN/a");
-            assertThat(feed.keys(1)).containsExactly(own + "/a");
-        }
-    }
-
-    @Test
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
     @Timeout(60)
-    void aFeedEndsWhenItsCallerLosesAPartitionThatItHasSeen() throws IOException {
+    void aFeedEndsInsteadOfSkippingTheEventsOfASuspendedTenant(int received) throws IOException {
         try (HttpServer members = TestNode.empty(client(), "")
-                        .feed("deposits", Deposited.class)
-                        .bearerTokens(Optional::of)
-                        .scoping((caller, partition) -> partition.equals(own) && granted.test(partition))
-                        .bind();
-                EventReader feed = new EventReader(members, FEED, ANN)) {
-            deposit("OTHER/a", "OWN/a");
-            assertThat(feed.keys(1)).containsExactly(own + "/a");
-            granted = partition -> false;
-            deposit("OWN/b");
-            assertThat(feed.next("problem").get("status").asInt()).isEqualTo(403);
-        }
-    }
-
-    /** The callers' names state no partition. */
-    private HttpServer bindMembers(Predicate<String> belongs) {
-        return TestNode.empty(client(), "wait-max = 1s")
                 .feed("deposits", Deposited.class)
                 .bearerTokens(Optional::of)
-                .scoping((caller, partition) -> belongs.test(partition) && granted.test(partition))
-                .bind();
-    }
-
-    @Test
-    @Timeout(60)
-    void aCallerWhoseNameStatesNoPartitionCannotResumeWhileItIsSuspended() throws IOException {
-        try (HttpServer members = bindMembers(own::equals)) {
+                .scoping((caller, partition) -> partition.equals(own) && granted.test(partition))
+                .bind()) {
             String id;
-            try (EventReader feed = new EventReader(members, FEED, ANN)) {
-                deposit("OWN/a");
-                feed.next("message");
+            try (EventReader feed = new EventReader(members, text(OWN_FEED), ANN)) {
+                feed.next("start");
+                for (int event = 0; event < received; event++) {
+                    deposit("OWN/a");
+                    feed.next("message");
+                }
+                granted = partition -> false;
+                deposit("OWN/b");
+                assertThat(feed.next("problem").get("status").asInt()).isEqualTo(403);
                 id = "Last-Event-ID: " + feed.lastId;
             }
-            try (EventReader quiet = new EventReader(members, FEED, ANN, id)) {
-                deposit("OTHER/a");
-                quiet.next("offset");
-                id = "Last-Event-ID: " + quiet.lastId;
-            }
-            granted = partition -> false;
-            deposit("OWN/b");
-            String early = id;
-            assertThatThrownBy(() -> new EventReader(members, FEED, ANN, early).close())
-                    .hasMessageContaining("403");
+            assertThat(Wire.get(members.port(), text(OWN_FEED), ANN, id).summary())
+                    .isEqualTo(FORBIDDEN);
             granted = partition -> true;
-            try (EventReader resumed = new EventReader(members, FEED, ANN, id)) {
+            try (EventReader resumed = new EventReader(members, text(OWN_FEED), ANN, id)) {
                 assertThat(resumed.keys(1)).containsExactly(own + "/b");
             }
         }
     }
 
+    /** The suffixes are those of the ids that 0.6.0 has sent. */
     @ParameterizedTest
-    @ValueSource(strings = {"ann", "OTHER/ann"})
-    @Timeout(60)
-    void aCallerWithSeveralPartitionsSkipsOneThatItHasLostOnlyOnRequest(String name) throws IOException {
-        String token = "Authorization: Bearer " + text(name);
-        try (HttpServer members = bindMembers(partition -> partition.startsWith(own))) {
-            String id = "";
-            for (String partition : List.of(own, other)) {
-                try (EventReader feed = new EventReader(members, FEED, token, "Last-Event-ID: " + id)) {
-                    deposit(partition + "/a");
-                    feed.next("message");
-                    id = feed.lastId;
-                }
-            }
-            granted = other::equals;
-            deposit("OWN/b", "OTHER/b");
-            Wire.Reply refusal;
-            try (Wire wire = new Wire(members.port())) {
-                refusal = wire.send("GET", FEED, "", token, "Last-Event-ID: " + id)
-                        .receive();
-            }
-            assertThat(refusal.summary()).isEqualTo(FORBIDDEN);
-            String detail = refusal.json().get("detail").asText();
-            String skipping = detail.substring(detail.lastIndexOf(' ') + 1);
-            try (EventReader resumed = new EventReader(members, "/deposits?after=" + skipping, token)) {
-                assertThat(resumed.keys(1)).containsExactly(other + "/b");
-            }
-            granted = partition -> true;
-            try (EventReader resumed = new EventReader(members, FEED, token, "Last-Event-ID: " + id)) {
-                assertThat(resumed.keys(2)).containsExactlyInAnyOrder(own + "/b", other + "/b");
+    @ValueSource(strings = {"", "~", "~YWNtZT8_~Yg"})
+    void aPartitionResumesAfterAnIdOfAllShards(String suffix) throws IOException {
+        List<String> partitions = IntStream.range(0, shards().shards())
+                .mapToObj(this::partitionIn)
+                .toList();
+        String id;
+        try (HttpServer open = TestNode.empty(client(), "")
+                        .feed("deposits", Deposited.class)
+                        .bind();
+                EventReader all = new EventReader(open, "/deposits?after=newest")) {
+            partitions.forEach(partition -> deposit(partition + "/before"));
+            all.keys(partitions.size());
+            id = "Last-Event-ID: " + all.lastId + suffix;
+        }
+        for (String partition : partitions) {
+            deposit(partition + "/after");
+            names.put("bob", partition + "/bob");
+            try (EventReader bob = new EventReader(server, FEED + partition, BOB, id)) {
+                assertThat(bob.keys(1)).containsExactly(partition + "/after");
+                assertThat(bob.lastId).doesNotContain("_", "~");
             }
         }
-    }
-
-    @Test
-    @Timeout(60)
-    void aCallerThatIsNamedByItsMailAddressCannotResumeWhileItIsSuspended() throws IOException {
-        String token = text("Authorization: Bearer ann@OWN.com");
-        try (HttpServer members = bindMembers((own + ".com")::equals)) {
-            String id;
-            try (EventReader feed = new EventReader(members, FEED, token)) {
-                deposit("OWN.com/a");
-                feed.next("message");
-                id = "Last-Event-ID: " + feed.lastId;
-            }
-            granted = partition -> false;
-            assertThatThrownBy(() -> new EventReader(members, FEED, token, id).close())
-                    .hasMessageContaining("403");
-        }
-    }
-
-    @Test
-    @Timeout(60)
-    void aCallerThatIsSuspendedByAuthorizingMissesNothingEvenBeforeItsFirstEvent() throws IOException {
-        try (HttpServer members = TestNode.empty(client(), "wait-max = 1s")
-                .feed("deposits", Deposited.class)
-                .bearerTokens(Optional::of)
-                .scoping((caller, partition) -> partition.equals(own) && granted.test(partition))
-                .authorizing((caller, request) -> granted.test(own))
-                .bind()) {
-            String id;
-            try (EventReader feed = new EventReader(members, FEED, ANN)) {
-                feed.next("start");
-                granted = partition -> false;
-                deposit("OWN/a");
-                assertThat(feed.next("problem").get("status").asInt()).isEqualTo(403);
-                id = "Last-Event-ID: " + feed.lastId;
-            }
-            assertThatThrownBy(() -> new EventReader(members, FEED, ANN, id).close())
-                    .hasMessageContaining("403");
-            granted = partition -> true;
-            try (EventReader resumed = new EventReader(members, FEED, ANN, id)) {
-                assertThat(resumed.keys(1)).containsExactly(own + "/a");
-            }
-        }
-    }
-
-    @Test
-    @Timeout(60)
-    void theIdOfACallerWithVeryManyPartitionsStaysShortAndOutlastsTheLossOfOne() throws IOException {
-        try (HttpServer members = bindMembers(partition -> partition.startsWith(own))) {
-            String id;
-            try (EventReader feed = new EventReader(members, FEED, ANN)) {
-                for (int number = 0; number <= FeedIds.HOMES_MAX + 1; number++) {
-                    deposit("OWN-" + number + "/a");
-                    feed.next("message");
-                }
-                id = feed.lastId;
-            }
-            assertThat(id).endsWith("~").containsOnlyOnce("~");
-            granted = other::equals;
-            deposit("OWN-0/b", "OTHER/b");
-            try (EventReader resumed = new EventReader(members, FEED, ANN, "Last-Event-ID: " + id)) {
-                assertThat(resumed.keys(1)).containsExactly(other + "/b");
-                assertThat(resumed.lastId).endsWith("~");
-            }
-        }
+        assertThat(get("/deposits?partition=OWN&after=start_start_start").summary())
+                .isEqualTo("410 offset-lost not-applied");
     }
 
     private static boolean fail(String partition) {
@@ -596,13 +488,13 @@ class ScopeTest {
     void anAuthenticatorWithoutKeysAsksForARetry() throws IOException {
         hasKeys = false;
         assertThat(post("/deposit", "{'wallet':'OWN/a'}")).isEqualTo("503 unavailable not-applied");
-        assertThat(get(FEED).headers()).containsEntry("Retry-After", "2");
+        assertThat(get(OWN_FEED).headers()).containsEntry("Retry-After", "2");
     }
 
     @Test
     void aFoldSeesTheWholeNameOrTheCommandIsRefused() throws IOException {
         String longest = own + "/" + "ß".repeat(Access.NAME_LENGTH_MAX - own.length() - 1);
-        try (EventReader feed = new EventReader(server, FEED, ANN)) {
+        try (EventReader feed = new EventReader(server, text(OWN_FEED), ANN)) {
             assertThat(post("/deposit", "{'wallet':'OWN/a','caller':'x'}")).startsWith("400");
             for (String name : List.of(longest + "x", own + "/\ud800", longest)) {
                 names.put("bob", name);
@@ -618,7 +510,7 @@ class ScopeTest {
     void recordingIsOptionalAndARetryMayCrossItsIntroduction() throws IOException {
         try (HttpServer earlier =
                         deposits(client()).bearerTokens(this::callerOf).bind();
-                EventReader feed = new EventReader(server, FEED, ANN)) {
+                EventReader feed = new EventReader(server, text(OWN_FEED), ANN)) {
             Wire.post(earlier.port(), "/deposit", text("{'wallet':'OWN/a'}"), ANN, KEY);
             assertThat(feed.next("message").at("/value/by").asText()).isEqualTo("system");
             assertThat(post("/deposit", "{'wallet':'OWN/a'}")).isEqualTo("200 1");

@@ -70,7 +70,7 @@ final class Audit {
 
     /** Reads a tenant's events from the oldest, until they have so many legs. */
     static List<JsonNode> events(Caller auditor, int legs) {
-        var feed = auditor.send("GET", LedgerApi.FEED + "?after=oldest", null, () -> {
+        var feed = auditor.send("GET", feedOf(auditor), null, () -> {
             AtomicInteger read = new AtomicInteger();
             return line -> read.addAndGet(legsIn(dataOf(line)).size()) >= legs;
         });
@@ -79,6 +79,11 @@ final class Audit {
                 .map(Audit::dataOf)
                 .filter(data -> data.has("value"))
                 .toList();
+    }
+
+    /** The path of all retained events of a caller's tenant. */
+    static String feedOf(Caller reader) {
+        return LedgerApi.FEED + "?after=oldest&partition=" + Caller.encode(reader.tenant());
     }
 
     private static JsonNode dataOf(String line) {

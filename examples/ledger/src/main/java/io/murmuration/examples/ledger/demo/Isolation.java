@@ -147,22 +147,25 @@ final class Isolation {
     }
 
     private void checkFeed(Operation feed) {
-        requireToken(feed, Map.of());
+        Map<String, String> victims = Map.of("partition", victim.tenant());
+        requireToken(feed, victims);
+        requireStatus(403, neighbour, feed.send(neighbour, victims, Map.of()));
+        requireStatus(400, neighbour, feed.send(neighbour, Map.of(), Map.of()));
+        int shard = DemoNode.SERVICE.shardOf(victim.tenant());
+        requireStatus(400, neighbour, feed.send(neighbour, Map.of("shard", shard), Map.of()));
         String secret = String.valueOf(SECRET);
-        for (String shard : List.of("", "&shard=" + DemoNode.SERVICE.shardOf(victim.tenant()))) {
-            require(!eventsOf(neighbour, shard).contains(secret), neighbour.name() + " got the victim's events.");
-            String own = eventsOf(victim, shard);
-            require(own.contains(secret), "The owner did not get its own events.");
-            require(!own.contains(neighbour.tenant()), victim.name() + " got the neighbour's events.");
-        }
-        require(!feed.send(neighbour, Map.of("after", "state"), Map.of()).ok(), "The feed sends the state.");
+        require(!eventsOf(neighbour).contains(secret), neighbour.name() + " got the victim's events.");
+        String own = eventsOf(victim);
+        require(own.contains(secret), "The owner did not get its own events.");
+        require(!own.contains(neighbour.tenant()), victim.name() + " got the neighbour's events.");
+        Map<String, String> state = Map.of("partition", neighbour.tenant(), "after", "state");
+        require(!feed.send(neighbour, state, Map.of()).ok(), "The feed sends the state.");
     }
 
     /** Reads up to a new event of the reader, and thus past all earlier ones of its shard. */
-    private static String eventsOf(Caller reader, String shard) {
+    private static String eventsOf(Caller reader) {
         String last = Load.credit(reader, Load.BANK, 1, "The last event");
-        Response feed =
-                reader.send("GET", LedgerApi.FEED + "?after=oldest" + shard, null, () -> line -> line.contains(last));
+        Response feed = reader.send("GET", Audit.feedOf(reader), null, () -> line -> line.contains(last));
         requireStatus(200, reader, feed);
         return feed.body();
     }
