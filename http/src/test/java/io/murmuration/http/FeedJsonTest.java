@@ -7,6 +7,7 @@ import io.murmuration.GroupClient;
 import io.murmuration.http.json.FeedJson;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.RowCount;
 import io.murmuration.machine.StateMachine;
 import java.io.IOException;
 import java.time.Duration;
@@ -64,6 +65,13 @@ final class FeedJsonTest {
             assertThat(state.next("state").get("value"))
                     .isEqualTo(Wire.JSON.readTree("{\"locale\":\"de\",\"average\":\"NaN\"}"));
         }
+    }
+
+    @Test
+    void aCountThatHasStoppedHasTheFormOfAnExactOne() throws IOException {
+        byte[] json = new FeedJson(RowCount.class, value -> new byte[0]).ofEvent(new RowCount(7, false));
+
+        assertThat(Wire.JSON.readTree(json)).isEqualTo(Wire.JSON.readTree("{\"value\":\"7\",\"exact\":false}"));
     }
 
     @Test

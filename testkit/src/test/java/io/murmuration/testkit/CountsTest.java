@@ -1,6 +1,7 @@
 package io.murmuration.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -32,6 +33,8 @@ final class CountsTest {
 
     record Recount(String box, int times) implements Change, Command<Void> {}
 
+    record Size(String box, int limit) implements Change, Command<Long> {}
+
     record AtLeast(String tenant, int size) implements Query<RowCount> {}
 
     record All() implements Query<RowCount> {}
@@ -55,6 +58,10 @@ final class CountsTest {
                 IntStream.range(0, recount.times()).forEach(any -> rows.count(ITEMS.all(), 100));
                 return Applied.of(box);
             })
+            .onRows(
+                    Size.class,
+                    (box, rows, size, meta) ->
+                            Applied.of(box, rows.count(ITEMS.all(), size.limit()).value()))
             .on(Empty.class, (box, empty, meta) -> Applied.of(box).delete())
             .counting(AtLeast.class, query -> SIZE.atLeast(query.size()).in(query.tenant()), (count, query) -> count)
             .counting(All.class, query -> ITEMS.all(), (count, query) -> count)
@@ -70,6 +77,22 @@ final class CountsTest {
         kit.given(new Fill("t/a", 3, 1))
                 .when(new Fill("t/b", 4, 4))
                 .thenReply(List.of(exactly(4), new RowCount(4, false), exactly(3)));
+    }
+
+    @Test
+    void aFoldCannotTakeACountThatHasStoppedForTheNumberOfRows() {
+        var filled = kit.given(new Fill("t/a", 5, 1));
+
+        filled.when(new Size("t/a", 5)).thenReply(5L);
+        filled.when(new Size("t/a", 4)).thenFoldThrew(IllegalStateException.class);
+    }
+
+    @Test
+    void aCountThatHasStoppedGivesOnlyItsLowerBound() {
+        RowCount stopped = new RowCount(1_000, false);
+
+        assertThat(stopped.atLeast()).isEqualTo(1_000);
+        assertThatThrownBy(stopped::value).hasMessageContainingAll("1,000 rows", "atLeast()");
     }
 
     @Test

@@ -37,7 +37,8 @@ public interface Rows {
      * @param range a range as for {@link #page}, whose page size is ignored
      * @param limit where to stop, from 1; one above {@link RowCount#LIMIT_MAX} becomes that. A range of a table also
      *     stops after 64 MiB of rows
-     * @return the count, which includes this fold's changes to rows
+     * @return the count, which includes this fold's changes to rows. If it has stopped early, {@link RowCount#value}
+     *     throws
      */
     RowCount count(RowRange<?> range, int limit);
 

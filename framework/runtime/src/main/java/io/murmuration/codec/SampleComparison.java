@@ -1,5 +1,6 @@
 package io.murmuration.codec;
 
+import io.murmuration.codec.cbor.ReleasedRecords;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -82,7 +83,7 @@ public final class SampleComparison {
         String found = null;
         RecordComponent[] components = before.getClass().getRecordComponents();
         for (int i = 0; i < components.length && found == null; i++) {
-            Method accessor = components[i].getAccessor();
+            Method accessor = ReleasedRecords.accessorOf(components[i]);
             try {
                 accessor.setAccessible(true);
                 found = difference(

@@ -7,6 +7,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
+import io.murmuration.machine.RowCount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A stored Meta or Applied is encoded, hashed and described like the record that was released. */
+/** A stored Meta, Applied or RowCount is encoded, hashed and described like the record that was released. */
 @SuppressWarnings("SameNameButDifferent") // two releases of the same types
 class CodecReleasedRecordsTest {
     private static final long MAX = 1 << 20;
@@ -27,20 +28,22 @@ class CodecReleasedRecordsTest {
     record OldApplied<S, R>(
             S state, @Nullable R reply, @Nullable String reason) {}
 
+    record OldRowCount(long value, boolean exact) {}
+
     interface Old {
-        record Audit(OldMeta meta, OldApplied<Long, String> result) {}
+        record Audit(OldMeta meta, OldApplied<Long, String> result, OldRowCount count) {}
 
         record Stamp(OldMeta meta) implements Command<Audit> {}
     }
 
-    record Audit(Meta meta, Applied<Long, String> result) {}
+    record Audit(Meta meta, Applied<Long, String> result, RowCount count) {}
 
     record Stamp(Meta meta) implements Command<Audit> {}
 
     private static final Meta META = new Meta(3, 2, Instant.ofEpochSecond(5), Duration.ofSeconds(1), new UUID(7, 8), 4);
-    private static final Audit AUDIT = new Audit(META, Applied.of(1L, "ok"));
+    private static final Audit AUDIT = new Audit(META, Applied.of(1L, "ok"), new RowCount(9, false));
     private static final Old.Audit OLD =
-            new Old.Audit(new OldMeta(3, 2, META.time(), META.elapsed()), new OldApplied<>(1L, "ok", null));
+            new Old.Audit(new OldMeta(3, 2, META.time(), META.elapsed()), new OldApplied<>(1L, "ok", null), new OldRowCount(9, false));
 
     private static Codec released;
     private static Codec current;
@@ -50,6 +53,7 @@ class CodecReleasedRecordsTest {
         ActorSystem<Void> standingIn = RELEASES.system(CodecReleasedRecordsTest.class, """
                 "~OldMeta" = "io.murmuration.machine.Meta"
                 "~OldApplied" = "io.murmuration.machine.Applied"
+                "~OldRowCount" = "io.murmuration.machine.RowCount"
                 "~Old$Audit" = "~Audit"
                 "~Old$Stamp" = "~Stamp"
                 """, "");
@@ -85,7 +89,7 @@ class CodecReleasedRecordsTest {
     @Test
     void refusesToDropTheActionsOfAStoredResult() {
         assertThatThrownBy(() ->
-                        current.encode(new Audit(META, Applied.of(1L, "ok").cancel("timer"))))
+                        current.encode(new Audit(META, Applied.of(1L, "ok").cancel("timer"), AUDIT.count())))
                 .hasMessageContaining("result.actions");
     }
 }

@@ -1,6 +1,7 @@
 package io.murmuration.http.json;
 
 import io.murmuration.codec.cbor.DataClass;
+import io.murmuration.codec.cbor.ReleasedRecords;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
@@ -91,7 +92,7 @@ public record Components(Constructor<?> constructor, List<Part> parts) {
             for (RecordComponent each : components) {
                 parts.add(new Part(
                         type.getDeclaredField(each.getName()),
-                        each.getAccessor(),
+                        ReleasedRecords.accessorOf(each),
                         canonical.getParameters()[parts.size()]));
             }
             return new Components(canonical, parts);

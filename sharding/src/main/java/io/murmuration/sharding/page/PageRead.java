@@ -129,7 +129,7 @@ final class PageRead<R> {
             }
             RowCount all;
             synchronized (this) {
-                total = new RowCount(total.value() + part.value(), total.exact() && part.exact());
+                total = new RowCount(total.atLeast() + part.value(), total.exact() && part.exact());
                 all = ++counted == shards.length ? total : null;
             }
             if (all == null) {

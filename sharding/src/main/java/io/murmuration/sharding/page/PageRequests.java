@@ -136,7 +136,7 @@ public final class PageRequests {
     private static Counted count(EntityState<?> entities, CountRows asked) {
         try {
             RowCount count = asked.source().count(entities, asked.positions());
-            return new Counted(count.value(), count.exact(), Optional.empty());
+            return new Counted(count.atLeast(), count.exact(), Optional.empty());
         } catch (EntityRefused refused) {
             return new Counted(0, false, Optional.of(String.valueOf(refused.getMessage())));
         }

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Meta;
+import io.murmuration.machine.RowCount;
+import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +35,19 @@ public final class ReleasedRecords {
                 .toList();
     }
 
+    /** The method that returns what a component of any record holds. {@link RowCount#value} may refuse to. */
+    public static Method accessorOf(RecordComponent component) {
+        if (component.getDeclaringRecord() != RowCount.class
+                || !component.getName().equals("value")) {
+            return component.getAccessor();
+        }
+        try {
+            return RowCount.class.getMethod("atLeast");
+        } catch (NoSuchMethodException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
     private static boolean isStored(Class<?> type, String field) {
         Set<String> stored = STORED.get(type);
         return stored == null || stored.contains(field);
@@ -55,7 +70,14 @@ public final class ReleasedRecords {
     public static Module module() {
         return new SimpleModule("murmuration-released-records")
                 .setMixInAnnotation(Meta.class, StoredMeta.class)
-                .setMixInAnnotation(Applied.class, StoredApplied.class);
+                .setMixInAnnotation(Applied.class, StoredApplied.class)
+                .setMixInAnnotation(RowCount.class, StoredRowCount.class);
+    }
+
+    @SuppressWarnings("unused") // Jackson copies the annotation to the method with the same name
+    private abstract static class StoredRowCount {
+        @JsonProperty("value")
+        abstract long atLeast();
     }
 
     @JsonIgnoreProperties({"group", "version", "stamp", "caller", "step"})

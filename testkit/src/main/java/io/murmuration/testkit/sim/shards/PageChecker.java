@@ -67,7 +67,7 @@ final class PageChecker {
         }
         if (count.exact()
                 ? !sums.contains(count.value())
-                : count.value() == 0 || sums.stream().allMatch(sum -> sum <= count.value())) {
+                : count.atLeast() == 0 || sums.stream().allMatch(sum -> sum <= count.atLeast())) {
             throw Invariant.TRUE_READ.violatedBy(
                     source + " was counted as " + count + ", but the shards had one of " + sums + ".");
         }
