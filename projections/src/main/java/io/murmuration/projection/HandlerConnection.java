@@ -29,15 +29,13 @@ final class HandlerConnection {
 
     private final Connection connection;
     private final boolean postgres;
-    private final PostgresVariables variables;
     private Connection proxy;
     private @Nullable SQLException lastFailure;
     private @Nullable SQLException refusedSql;
 
-    HandlerConnection(Connection connection, boolean postgres, PostgresVariables variables) {
+    HandlerConnection(Connection connection, boolean postgres) {
         this.connection = connection;
         this.postgres = postgres;
-        this.variables = variables;
         this.proxy = (Connection) guard(connection, Connection.class);
     }
 
@@ -107,9 +105,6 @@ final class HandlerConnection {
             if (ending != null) {
                 refusedSql = Objects.requireNonNullElse(refusedSql, refusal("run " + ending));
                 throw refusedSql;
-            }
-            if (postgres) {
-                variables.addFrom(sql);
             }
         }
     }

@@ -33,7 +33,8 @@ public final class JdbcProjection<E> {
         /**
          * Processes one value.
          *
-         * @param connection an open transaction, which the projection commits. It refuses calls and SQL that end it
+         * @param connection an open transaction, which the projection commits. It refuses calls and SQL that end it.
+         *     In PostgreSQL, what a call sets on it does not hold for the next call
          * @param value the event, the part of the state, or the shard
          * @throws Exception to roll back. The shard then retries this value until it succeeds
          */
@@ -108,7 +109,8 @@ public final class JdbcProjection<E> {
      * Starts the projection on this node, without waiting for the group or the database.
      *
      * @return the running projection
-     * @throws IllegalArgumentException if the name is invalid, or a handler is missing
+     * @throws IllegalArgumentException if the name is invalid, a handler is missing, or the pool's initial SQL sets a
+     *     variable such as {@code app.tenant}
      */
     public Projection start() {
         if (onEvent == null || (onState != null && onReset == null)) {
@@ -117,6 +119,7 @@ public final class JdbcProjection<E> {
                             ? ".onEvent(...)."
                             : ".onReset(...), because loading the state may have to begin again."));
         }
+        PoolVariables.requireNone(name, database);
         JdbcTarget.Handlers<E> handlers =
                 new JdbcTarget.Handlers<>(onEvent, onState == null ? (connection, state) -> {} : onState, onReset);
         return new Projection(

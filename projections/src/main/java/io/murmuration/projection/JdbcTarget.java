@@ -18,8 +18,6 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes one shard. Each transaction first compares and marks the shard's row of offsets, which also locks it, and
@@ -27,8 +25,6 @@ import org.slf4j.LoggerFactory;
  * implicit one, therefore never stores the offset of events that were not applied.
  */
 final class JdbcTarget<E> implements Target<E> {
-    private static final Logger LOG = LoggerFactory.getLogger(Projection.class);
-
     private static final String CREATE = "CREATE TABLE IF NOT EXISTS murmuration_offsets (service VARCHAR(64) NOT NULL,"
             + " projection VARCHAR(64) NOT NULL, shard INTEGER NOT NULL, progress VARCHAR(255) NOT NULL,"
             + " PRIMARY KEY (service, projection, shard))";
@@ -68,7 +64,6 @@ final class JdbcTarget<E> implements Target<E> {
     private final int shard;
     private final Handlers<E> handlers;
     private final PostgresLocks locks;
-    private final PostgresVariables variables = new PostgresVariables();
 
     /** Why the handlers have last failed, which explains a mark that they have left. */
     private @Nullable Exception handlerFailure;
@@ -78,15 +73,10 @@ final class JdbcTarget<E> implements Target<E> {
     /** After a deadlock or serialization failure, the batches of the shards would conflict again and again. */
     private boolean takesTurns;
 
-    /** Whether a handler has left another schema, role or variable. Each call then begins with those of the pool. */
-    private boolean switchesSession;
+    /** That of the current transaction, or null if the database is not PostgreSQL. */
+    private @Nullable PostgresSession session;
 
     private boolean partial;
-
-    /** Rolls back a batch in which a call may have inherited the schema, role or variables of an earlier one. */
-    private static final class SessionSwitched extends Exception {
-        private static final long serialVersionUID = 1;
-    }
 
     JdbcTarget(DataSource database, String service, String name, int shard, Handlers<E> handlers) {
         this.database = database;
@@ -131,21 +121,7 @@ final class JdbcTarget<E> implements Target<E> {
                 position[0] = partial ? stored.substring(PARTIAL.length()) : stored;
             }
         });
-        readPolicies();
         return position[0];
-    }
-
-    /** A handler may set their variables through a function. Most name them, so a failure must not stop the shard. */
-    private void readPolicies() throws Exception {
-        try {
-            inTransaction(NETWORK_MILLIS, connection -> {
-                if (isPostgres(connection)) {
-                    variables.addFromPolicies(connection);
-                }
-            });
-        } catch (SQLException failure) {
-            LOG.debug("[{}/{}] cannot read the policies of row-level security", service, name, failure);
-        }
     }
 
     @Override
@@ -181,24 +157,14 @@ final class JdbcTarget<E> implements Target<E> {
             if (!move(connection, from, mark) && !(reset != null && move(connection, mark, mark))) {
                 throw unexpected(stored(connection, shard), from);
             }
-            List<String> known = variables.names();
-            PostgresSession session = isPostgres(connection) ? PostgresSession.of(connection, known) : null;
-            HandlerConnection lent = new HandlerConnection(connection, session != null, variables);
-            // It costs a statement for each item. A failure may hide the switch that has caused it.
-            boolean isolates = switchesSession || handlerFailure != null;
+            HandlerConnection lent = new HandlerConnection(connection, session != null);
             try {
                 handlerFailure = null;
-                handle(connection, lent, isolates ? session : null, reset, items);
+                handle(connection, lent, reset, items);
                 lent.requireNoRefusedSql();
                 // These throw after an error that a handler has caught, whereas PostgreSQL's commit would succeed.
-                if (session != null && !session.equals(PostgresSession.of(connection, variables.names()))) {
-                    switchesSession = true;
-                    // Only a rollback brings back the pool's value of a variable that was not known.
-                    if (!isolates || !known.equals(variables.names())) {
-                        throw new SessionSwitched();
-                    }
-                    execute(connection, "SET CONSTRAINTS ALL IMMEDIATE"); // Deferred triggers need the handler's.
-                    session.restore(connection);
+                if (session != null) {
+                    session.finish(connection);
                 }
                 if (!move(connection, mark, to)) {
                     throw rolledBack(connection, from, lent.lastFailure());
@@ -208,32 +174,18 @@ final class JdbcTarget<E> implements Target<E> {
                 throw failure;
             }
         };
-        int timeoutMillis = resets ? RESET_MILLIS : NETWORK_MILLIS;
-        while (true) {
-            try {
-                transact(timeoutMillis, batch);
-                return;
-            } catch (SessionSwitched _) {
-                // It recurs only for another variable, and their number is bounded.
-            }
-        }
+        transact(resets ? RESET_MILLIS : NETWORK_MILLIS, batch);
     }
 
     private void handle(
-            Connection connection,
-            HandlerConnection lent,
-            @Nullable PostgresSession forEachItem,
-            @Nullable Handler<Integer> reset,
-            List<Feed.Item<E>> items)
+            Connection connection, HandlerConnection lent, @Nullable Handler<Integer> reset, List<Feed.Item<E>> items)
             throws Exception {
         if (reset != null) {
+            resetSession(connection, lent);
             reset.handle(lent.proxy(), shard);
         }
         for (Feed.Item<E> item : items) {
-            if (forEachItem != null && forEachItem.restore(connection)) {
-                switchesSession = true;
-                lent.renew();
-            }
+            resetSession(connection, lent);
             refused = item;
             if (item instanceof Feed.Event<E> event) {
                 handlers.event().handle(lent.proxy(), event);
@@ -242,6 +194,14 @@ final class JdbcTarget<E> implements Target<E> {
             }
         }
         refused = null;
+    }
+
+    /** Also before the first call, so that what a handler finds does not depend on its place in the batch. */
+    private void resetSession(Connection connection, HandlerConnection lent) throws SQLException {
+        if (session != null) {
+            session.restore(connection);
+            lent.renew();
+        }
     }
 
     @Override
@@ -308,6 +268,8 @@ final class JdbcTarget<E> implements Target<E> {
         try {
             inTransaction(timeoutMillis, connection -> {
                 postgres[0] = isPostgres(connection);
+                // Before the locks, whose timeouts would hide those of the pool.
+                session = postgres[0] ? PostgresSession.of(connection) : null;
                 if (postgres[0]) {
                     locks.acquire(connection, takesTurns);
                 }

@@ -13,7 +13,7 @@ import java.util.List;
  */
 final class PostgresLocks {
     private static final String STALLED = "'20s'";
-    private static final String TIMEOUTS =
+    static final String TIMEOUTS =
             "SET LOCAL idle_in_transaction_session_timeout = " + STALLED + "; SET LOCAL lock_timeout = '30s'; ";
 
     private final int service;

@@ -206,11 +206,11 @@ final class JdbcTargetIT {
                 "/* own */ set session \"App\".\"Tenant\" to 7",
                 "SET app.tenant = 7",
                 "SELECT pg_catalog.set_config( 'app.tenant', '7', true)",
+                "SELECT set_config('app' || '.tenant', '7', false)",
                 "DO $$ BEGIN PERFORM set_config('app.tenant', '7', false); END $$"
             })
     void theVariableOfOneEventDoesNotHoldForTheNext(String change) throws Exception {
-        try (Connection pooled = DriverManager.getConnection(url)) {
-            run(pooled, "SET app.tenant = 5");
+        try (Connection pooled = DriverManager.getConnection(url + "&options=-c%20app.tenant=5")) {
             Target<Integer> target = open(
                     poolOf(pooled),
                     "copy",
@@ -225,6 +225,63 @@ final class JdbcTargetIT {
 
             assertThat(copied()).containsExactly(5, 5, 7, 7, 7);
             assertThat(run(pooled, "SHOW app.tenant")).containsExactly("5");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aVariableThatOnlyATriggerNamesDoesNotHoldForTheNextEvent(boolean local) throws Exception {
+        sql("""
+                CREATE OR REPLACE FUNCTION audit(bool) RETURNS text LANGUAGE sql
+                  AS 'SELECT set_config(''audit.tenant'', ''70'', $1)';
+                CREATE OR REPLACE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+                  NEW.n := NEW.n + coalesce(nullif(current_setting('audit.tenant', true), '')::int, 0); RETURN NEW;
+                END $$;
+                CREATE TRIGGER stamp BEFORE INSERT ON copied FOR EACH ROW EXECUTE FUNCTION stamp()""");
+        Target<Integer> target = open(
+                (connection, n) -> {
+                    if (n == 1) {
+                        run(connection, "SELECT audit(" + local + ")");
+                    }
+                    COPY.handle(connection, n);
+                },
+                null);
+
+        target.write("", "first", false, events(2));
+
+        assertThat(copied()).containsExactly(2, 71);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SET LOCAL TIME ZONE 'Asia/Tokyo'",
+                "SET TIME ZONE 'Asia/Tokyo'; SET lock_timeout = 0; SET work_mem = '9MB'",
+                "SET SESSION AUTHORIZATION pg_monitor",
+                "RESET ALL; RESET ROLE"
+            })
+    void eachEventAndThePoolsNextUserFindTheSettingsOfThePool(String change) throws Exception {
+        String show = "SELECT concat_ws(' ', session_user, current_user, current_setting('TimeZone'),"
+                + " current_setting('work_mem'), current_setting('log_statement'), current_setting('lock_timeout'))";
+        open(COPY, null);
+        sql("GRANT ALL ON murmuration_offsets TO pg_signal_backend");
+        try (Connection pooled = DriverManager.getConnection(url)) {
+            run(
+                    pooled,
+                    "SET TIME ZONE 'Europe/Paris'; SET lock_timeout = '7s'; SET log_statement = ddl;"
+                            + " SET ROLE pg_signal_backend");
+            pooled.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+            List<Object> found = new ArrayList<>();
+            Handler<Integer> handler = (connection, n) -> {
+                found.addAll(run(connection, show));
+                run(connection, change);
+            };
+
+            open(poolOf(pooled), "copy", handler, handler).write("", "first", true, events(2));
+
+            assertThat(found).hasSize(3).containsOnly("test pg_signal_backend Europe/Paris 4MB ddl 30s");
+            assertThat(run(pooled, show)).containsExactly("test pg_signal_backend Europe/Paris 4MB ddl 7s");
+            assertThat(pooled.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_REPEATABLE_READ);
         }
     }
 
@@ -267,26 +324,19 @@ final class JdbcTargetIT {
     }
 
     @Test
-    void neitherALockedPolicyNorTheSettingOfAnExtensionStopsAProjection() throws Exception {
-        sql("DROP TABLE IF EXISTS locked; CREATE TABLE locked (n int); CREATE POLICY own ON locked USING (n = 1)");
-        try (Connection migration = DriverManager.getConnection(url)) {
-            run(migration, "BEGIN; LOCK TABLE locked");
-            String change = "DO 'BEGIN END'; SET LOCAL plpgsql.check_asserts = off; ";
+    void theSettingOfAnExtensionDoesNotStopAProjection() throws Exception {
+        String change = "DO 'BEGIN END'; SET LOCAL plpgsql.check_asserts = off; ";
 
-            open((connection, n) -> run(connection, change + INSERT), null).write("", "first", false, events(2));
+        open((connection, n) -> run(connection, change + INSERT), null).write("", "first", false, events(2));
 
-            run(migration, "DROP TABLE locked; COMMIT");
-        }
         assertThat(copied()).containsExactly(1, 1);
     }
 
     @Test
-    void theRoleOfOneEventDoesNotFailTheNextForGood() throws Exception {
+    void theRoleOfOneEventDoesNotFailTheNext() throws Exception {
         Target<Integer> target = open(
                 (connection, n) -> run(connection, "INSERT INTO copied VALUES (" + n + "); SET ROLE pg_monitor"), null);
 
-        assertThat(catchThrowable(() -> target.write("", "first", false, events(2))))
-                .hasMessageContaining("permission denied");
         target.write("", "first", false, events(2));
 
         assertThat(copied()).containsExactly(1, 2);
