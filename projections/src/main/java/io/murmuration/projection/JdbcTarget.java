@@ -78,6 +78,9 @@ final class JdbcTarget<E> implements Target<E> {
 
     private boolean partial;
 
+    /** The shard's progress if {@link #open} has found it {@linkplain OtherOffsets#SUPERSEDED superseded}. */
+    private @Nullable String superseded;
+
     JdbcTarget(DataSource database, String service, String name, int shard, Handlers<E> handlers) {
         this.database = database;
         this.service = service;
@@ -110,15 +113,15 @@ final class JdbcTarget<E> implements Target<E> {
         String[] position = {""};
         transact(NETWORK_MILLIS, connection -> {
             String stored = stored(connection, shard);
-            SupersededOffsets.requireUnmarked(stored);
-            partial = stored != null && stored.startsWith(PARTIAL);
+            superseded = stored != null && stored.startsWith(OtherOffsets.SUPERSEDED) ? stored : null;
+            partial = stored != null && stored.contains(PARTIAL);
             if (stored == null) {
                 update(
                         connection,
                         "INSERT INTO murmuration_offsets (progress, service, projection, shard) VALUES (?, ?, ?, ?)",
                         "");
             } else {
-                position[0] = partial ? stored.substring(PARTIAL.length()) : stored;
+                position[0] = unmarked(stored);
             }
         });
         return position[0];
@@ -133,8 +136,20 @@ final class JdbcTarget<E> implements Target<E> {
         return unmarked(position[0]);
     }
 
+    @Override
+    public List<OtherPosition> otherPositions() throws Exception {
+        List<OtherPosition> others = new ArrayList<>();
+        transact(NETWORK_MILLIS, connection -> others.addAll(OtherOffsets.read(connection, service, name)));
+        return others;
+    }
+
+    @Override
+    public boolean isSuperseded(ShardLayout layout) {
+        return superseded != null;
+    }
+
     static String unmarked(String progress) {
-        return progress.replace(PARTIAL, "").replace(SupersededOffsets.MARK, "");
+        return progress.replace(PARTIAL, "").replace(OtherOffsets.SUPERSEDED, "");
     }
 
     @Override
@@ -146,13 +161,17 @@ final class JdbcTarget<E> implements Target<E> {
     public void write(String from, String to, boolean resets, List<Feed.Item<E>> items) throws Exception {
         refused = null;
         Handler<Integer> reset = resets ? handlers.reset() : null;
-        ShardLayout layout = from.isEmpty() ? Target.layoutOf(to) : null;
+        String seen = superseded;
+        ShardLayout layout = from.isEmpty() || seen != null ? Target.layoutOf(to) : null;
         if (layout != null) {
             // Apart from the handlers' transaction, because all shards lock the same rows.
-            transact(NETWORK_MILLIS, connection -> SupersededOffsets.markAll(connection, service, name, layout));
+            transact(NETWORK_MILLIS, connection -> OtherOffsets.supersede(connection, service, name, layout));
         }
         String mark = PARTIAL + from;
         Work batch = connection -> {
+            if (seen != null) {
+                move(connection, seen, seen.substring(OtherOffsets.SUPERSEDED.length()));
+            }
             // A reset also discards the part of a batch.
             if (!move(connection, from, mark) && !(reset != null && move(connection, mark, mark))) {
                 throw unexpected(stored(connection, shard), from);
@@ -175,6 +194,7 @@ final class JdbcTarget<E> implements Target<E> {
             }
         };
         transact(resets ? RESET_MILLIS : NETWORK_MILLIS, batch);
+        superseded = null;
     }
 
     private void handle(

@@ -47,6 +47,13 @@ final class KafkaOffsets {
     /** A position, and the {@link KafkaTopic#identity} that it belongs to. A record of 0.4.0 has none. */
     record Stored(String position, @Nullable String topic) {}
 
+    /**
+     * The last record with some key.
+     *
+     * @param later the last record of each other key that follows it, or of all if it has no position
+     */
+    record Found(Stored stored, Map<String, Stored> later) {}
+
     private KafkaOffsets() {}
 
     static ProducerRecord<byte[], byte[]> record(String id, String position, String topic) {
@@ -73,7 +80,7 @@ final class KafkaOffsets {
     }
 
     /** Returns the last committed position, which may be empty. It is final only if its writer is fenced. */
-    static Stored read(Admin admin, Map<String, Object> producerSettings, String id) throws Exception {
+    static Found read(Admin admin, Map<String, Object> producerSettings, String id) throws Exception {
         // A consumer's end would be the start of any other shard's open transaction.
         long end = admin.listOffsets(Map.of(PARTITION, OffsetSpec.latest()))
                 .partitionResult(PARTITION)
@@ -95,30 +102,38 @@ final class KafkaOffsets {
                 new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(PARTITION));
             for (long window = FIRST_WINDOW; ; window *= 16) {
-                Stored found = lastIn(consumer, Math.max(0, end - window), end, id);
-                if (found != null || window >= end) {
-                    return Objects.requireNonNullElse(found, new Stored("", null));
+                Found found = lastIn(consumer, Math.max(0, end - window), end, id);
+                if (!found.stored().position().isEmpty() || window >= end) {
+                    return found;
                 }
             }
         }
     }
 
-    private static @Nullable Stored lastIn(KafkaConsumer<String, String> consumer, long from, long end, String id)
+    private static Found lastIn(KafkaConsumer<String, String> consumer, long from, long end, String id)
             throws TimeoutException {
-        Stored last = null;
+        Stored last = new Stored("", null);
+        Map<String, Stored> later = new HashMap<>();
         consumer.seek(PARTITION, from);
         long progressAt = System.nanoTime();
         while (consumer.position(PARTITION) < end) {
             for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(50))) {
                 progressAt = System.nanoTime();
-                last = id.equals(record.key()) ? storedIn(record) : last;
+                if (id.equals(record.key())) {
+                    last = storedIn(record);
+                    if (!last.position().isEmpty()) {
+                        later.clear();
+                    }
+                } else if (record.key() != null) {
+                    later.put(record.key(), storedIn(record));
+                }
             }
             if (System.nanoTime() - progressAt > TIMEOUT.toNanos()) {
                 throw new TimeoutException("The topic " + TOPIC
                         + " cannot be read to its end. Check the brokers for a hanging transaction.");
             }
         }
-        return last;
+        return new Found(last, later);
     }
 
     /** Creates the topic if it is missing. {@code target} is the projection's own topic. */

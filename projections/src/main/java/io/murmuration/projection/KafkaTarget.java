@@ -3,6 +3,7 @@ package io.murmuration.projection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.Feed;
+import io.murmuration.actor.feed.ShardLayout;
 import io.murmuration.actor.feed.Target;
 import io.murmuration.http.json.FeedJson;
 import java.time.Duration;
@@ -14,6 +15,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -47,6 +50,8 @@ final class KafkaTarget<E> implements Target<E> {
 
     private final Map<String, Object> settings;
     private final KafkaTopic topic;
+    private final String name;
+    private final Pattern keysOfService;
     private final String idPrefix;
     private final String id;
     private final String shardKey;
@@ -62,8 +67,13 @@ final class KafkaTarget<E> implements Target<E> {
     /** Whether readers may have records of this shard, even if it has no position. */
     private boolean hasWritten;
 
+    /** What the service's other projections have stored for this topic since this shard's position. */
+    private List<OtherPosition> later = List.of();
+
     KafkaTarget(Map<String, Object> settings, String topic, String service, String name, int shard, FeedJson json) {
         this.settings = settings;
+        this.name = name;
+        this.keysOfService = Pattern.compile(Pattern.quote("murmuration." + service) + "\\.([\\w-]+)\\.(\\d{1,9})(/.*)?");
         this.idPrefix = "murmuration." + service + "." + name + ".";
         this.id = idPrefix + shard;
         this.topic = new KafkaTopic(topic, complete(settings, id));
@@ -123,7 +133,7 @@ final class KafkaTarget<E> implements Target<E> {
             known = connect();
         } else {
             requireSameTopic();
-            transact(offsetRecords(known));
+            storeAgain(known);
         }
         position = known;
         return known;
@@ -143,27 +153,72 @@ final class KafkaTarget<E> implements Target<E> {
                     timeout);
         }
         KafkaOffsets.requireTopic(admin, topic.name);
-        KafkaOffsets.Stored stored = KafkaOffsets.read(admin, settings, id);
-        hasWritten |= !stored.position().isEmpty();
-        if (stored.topic() == null && !stored.position().isEmpty()) {
+        KafkaOffsets.Found latest = KafkaOffsets.read(admin, settings, id);
+        hasWritten |= !latest.stored().position().isEmpty();
+        KafkaOffsets.Found found = inTopic(id, latest);
+        later = othersIn(found.later());
+        String stored = positionIn(found.stored());
+        if (found.stored().topic() == null && !stored.isEmpty()) {
             // Without this, an idle shard would also adopt the next topic.
-            transact(offsetRecords(stored.position()));
+            storeAgain(stored);
         }
-        return positionInTopic(id, stored);
+        return stored;
+    }
+
+    /** Only a write may move the position past those of other projections, whose order decides {@link #isSuperseded}. */
+    private void storeAgain(String known) throws ExecutionException, InterruptedException {
+        if (later.isEmpty()) {
+            transact(offsetRecords(known));
+        }
+    }
+
+    private List<OtherPosition> othersIn(Map<String, KafkaOffsets.Stored> records) {
+        List<OtherPosition> others = new ArrayList<>();
+        records.forEach((key, stored) -> {
+            Matcher parts = keysOfService.matcher(key);
+            if (parts.matches()
+                    && !parts.group(1).equals(name)
+                    && !positionIn(stored).isEmpty()) {
+                others.add(new OtherPosition(parts.group(1), Integer.parseInt(parts.group(2)), stored.position()));
+            }
+        });
+        return others;
+    }
+
+    @Override
+    public List<OtherPosition> otherPositions() {
+        return later;
+    }
+
+    @Override
+    public boolean isSuperseded(ShardLayout layout) {
+        return position != null
+                && !position.isEmpty()
+                && later.stream().anyMatch(other -> {
+                    ShardLayout written = Target.layoutOf(other.position());
+                    return written != null && layout.excludes(written, other.shard());
+                });
     }
 
     @Override
     public String positionOf(int otherShard) throws Exception {
         String writer = idPrefix + otherShard;
-        return positionInTopic(writer, KafkaOffsets.read(Objects.requireNonNull(admin), settings, writer));
+        return positionIn(inTopic(writer, KafkaOffsets.read(Objects.requireNonNull(admin), settings, writer))
+                .stored());
     }
 
-    private String positionInTopic(String writer, KafkaOffsets.Stored latest) throws Exception {
-        if (latest.topic() == null || identity.equals(latest.topic())) {
-            return latest.position();
-        }
-        KafkaOffsets.Stored earlier = KafkaOffsets.read(Objects.requireNonNull(admin), settings, topicKey(writer));
-        return identity.equals(earlier.topic()) ? earlier.position() : "";
+    private KafkaOffsets.Found inTopic(String writer, KafkaOffsets.Found latest) throws Exception {
+        return isForTopic(latest.stored())
+                ? latest
+                : KafkaOffsets.read(Objects.requireNonNull(admin), settings, topicKey(writer));
+    }
+
+    private boolean isForTopic(KafkaOffsets.Stored stored) {
+        return stored.topic() == null || identity.equals(stored.topic());
+    }
+
+    private String positionIn(KafkaOffsets.Stored stored) {
+        return isForTopic(stored) ? stored.position() : "";
     }
 
     /** The second record survives while another release of the application uses another topic. */
@@ -232,6 +287,7 @@ final class KafkaTarget<E> implements Target<E> {
         records.addAll(offsetRecords(to));
         transact(records);
         hasWritten = true;
+        later = List.of();
         position = to;
     }
 
@@ -299,7 +355,7 @@ final class KafkaTarget<E> implements Target<E> {
         Map<String, String> headers = new TreeMap<>(details);
         headers.put("record", sort);
         headers.put("shard", Integer.toString(shard));
-        headers.forEach((name, text) -> record.headers().add("murmuration-" + name, text.getBytes(UTF_8)));
+        headers.forEach((header, text) -> record.headers().add("murmuration-" + header, text.getBytes(UTF_8)));
         return record;
     }
 

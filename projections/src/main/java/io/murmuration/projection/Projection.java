@@ -10,10 +10,14 @@ import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedView;
 import io.murmuration.core.apply.feed.Projections;
 import io.murmuration.data.HoldChange;
+import io.murmuration.machine.internal.FeedAccess;
 import io.murmuration.machine.internal.HeldWork;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -35,6 +39,9 @@ public final class Projection implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int THREADS_MAX = 8;
+
+    /** Those of this process. A running one is reachable from its timers. */
+    private static final Set<Projection> OPEN = Collections.newSetFromMap(new WeakHashMap<>());
 
     private final String name;
     private final ProjectionAdmin admin;
@@ -69,11 +76,15 @@ public final class Projection implements AutoCloseable {
                 start,
                 resets,
                 targets,
+                this::runsBeside,
                 threads(name),
                 HoldChange.TICK.toNanos(),
                 LOG);
         this.name = name;
         this.admin = new ProjectionAdmin(feed.access(), TIMEOUT);
+        synchronized (OPEN) {
+            OPEN.add(this);
+        }
         boolean held = feed.access().holdsProjections();
         if (held) {
             LOG.info(
@@ -87,6 +98,18 @@ public final class Projection implements AutoCloseable {
                 .mapToObj(shard -> new ProjectionRunner<>(spec, shard))
                 .toList();
         runners.forEach(ProjectionRunner::tick);
+    }
+
+    private boolean runsBeside(String other) {
+        List<Projection> open;
+        synchronized (OPEN) {
+            open = List.copyOf(OPEN);
+        }
+        FeedAccess own = admin.access();
+        return open.stream()
+                .filter(each -> each.name.equals(other))
+                .map(each -> each.admin.access())
+                .anyMatch(its -> its.group().equals(own.group()) && its.node().equals(own.node()) && !its.isStopped());
     }
 
     /** Idle threads end, so nothing needs to shut them down. */
@@ -150,7 +173,7 @@ public final class Projection implements AutoCloseable {
 
     /**
      * Lets the shards continue that have stopped because their target has events of another history, as after a
-     * restore. The target keeps those, and gets exactly the events that it lacks. Other shards are not affected.
+     * restore, or of another name. The target keeps those, and gets exactly the events that it lacks. Other shards are not affected.
      *
      * @return a stage that completes when the request is logged. It fails with a
      *     {@link io.murmuration.DeclinedException} if a shard has reported that it may miss events
@@ -176,6 +199,9 @@ public final class Projection implements AutoCloseable {
     /** Stops it on this node, and hands its shards to the others. Blocks for at most 10 s. */
     @Override
     public void close() {
+        synchronized (OPEN) {
+            OPEN.remove(this);
+        }
         CompletableFuture.allOf(runners.stream()
                         .map(runner -> runner.close().toCompletableFuture())
                         .toArray(CompletableFuture[]::new))

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Feed;
+import io.murmuration.actor.feed.ShardLayout;
 import io.murmuration.actor.feed.Target;
 import io.murmuration.projection.JdbcProjection.Handler;
 import java.io.IOException;
@@ -385,7 +386,7 @@ final class JdbcTargetIT {
     }
 
     @Test
-    void aProjectionStopsOnceAnotherNumberOfShardsHasWrittenToItsDatabase() throws Exception {
+    void aProjectionIsSupersededOnceAnotherNumberOfShardsHasWrittenToItsDatabase() throws Exception {
         String ofTwo = "0 1-0000000000000001 2";
         Target<Integer> old = open(COPY, TRUNCATE);
         old.write("", ofTwo, false, events(1));
@@ -398,18 +399,23 @@ final class JdbcTargetIT {
             open(url, name, COPY, null).write("", "0 loading 1 a 3", false, List.of());
         }
 
-        assertThatThrownBy(old::open).hasMessageContainingAll("another number of shards", "new name");
         assertThatThrownBy(() -> old.write(ofTwo, ofTwo, true, events(2))).isInstanceOf(SQLException.class);
         assertThat(copied()).containsExactly(1);
-        assertThat(old.positionOf(0)).isEqualTo(ofTwo);
-        assertThat(sql("SELECT projection FROM murmuration_offsets WHERE progress LIKE 'superseded 0 %'"))
-                .containsExactlyInAnyOrder("copy", "sibling");
-        sql("UPDATE murmuration_offsets SET progress = replace(progress, 'superseded ', '')");
         assertThat(old.open()).isEqualTo(ofTwo);
+        assertThat(old.isSuperseded(new ShardLayout(2, ""))).isTrue();
+        assertThat(old.positionOf(0)).isEqualTo(ofTwo);
+        String marked = "SELECT projection FROM murmuration_offsets WHERE progress LIKE 'superseded 0 %'";
+        assertThat(sql(marked)).containsExactlyInAnyOrder("copy", "sibling");
+
+        old.write(ofTwo, ofTwo, true, events(2));
+
+        assertThat(copied()).containsExactly(1, 2);
+        assertThat(old.isSuperseded(new ShardLayout(2, ""))).isFalse();
+        assertThat(sql(marked)).containsExactlyInAnyOrder("sibling", "copy-3", "sibling-3");
     }
 
     @Test
-    void aProjectionStopsOnceAnotherPartitionRuleHasWrittenToItsDatabase() throws Exception {
+    void aProjectionIsSupersededOnceAnotherPartitionRuleHasWrittenToItsDatabase() throws Exception {
         String offset = "0 1-0000000000000001";
         String marked = "SELECT projection FROM murmuration_offsets WHERE progress LIKE 'superseded %'";
         open(url, "plain", COPY, null).write("", offset + " 2", false, List.of());
@@ -419,7 +425,6 @@ final class JdbcTargetIT {
         sql("INSERT INTO murmuration_offsets SELECT DISTINCT service, 'new', 0, 'partial ' FROM murmuration_offsets");
         open(url, "sibling", COPY, null).write("", offset + " 2-p2f", false, List.of());
         assertThat(sql(marked)).containsExactlyInAnyOrder("plain", "remote");
-        assertThatThrownBy(() -> open(url, "plain", COPY, null)).hasMessageContaining("partition rule");
 
         open(url, "again", COPY, null).write("", offset, false, List.of());
         assertThat(sql(marked)).containsExactlyInAnyOrder("plain", "remote", "slash", "sibling");

@@ -50,6 +50,12 @@ final class KafkaProjectionIT extends ProjectionContract {
     }
 
     @Override
+    Projection startInto(String target, String name, GroupClient orders) {
+        return KafkaProjection.of(name, Feed.of(orders, OrderEvent.class), target, settings())
+                .start();
+    }
+
+    @Override
     Target<OrderEvent> target(String name) {
         return new KafkaTarget<>(settings(), name, "orders", name, 0, new FeedJson(OrderEvent.class, null));
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Feed;
+import io.murmuration.actor.feed.ShardLayout;
 import io.murmuration.actor.feed.Target;
 import io.murmuration.http.json.FeedJson;
 import io.murmuration.projection.Orders.OrderEvent;
@@ -145,6 +146,34 @@ final class KafkaTargetIT {
         assertThat(open(second)).isEmpty();
         second.write("", "8", true, order(1));
         assertThat(open(target("released", "first"))).isEqualTo("7");
+    }
+
+    @Test
+    void onlyALaterWriteOfAnotherLayoutToTheSameTopicSupersedesAPosition() throws Exception {
+        String ofTwo = "0 1-0000000000000001 2";
+        String ofThree = "0 1-0000000000000002 3";
+        Target<OrderEvent> old = target("two", create("resharded", Map.of()));
+        old.write(open(old), ofTwo, true, order(1));
+        Target<OrderEvent> apart = target("apart", create("apart", Map.of()));
+        apart.write(open(apart), ofThree, true, order(1));
+        assertThat(isSuperseded("two", 2)).isFalse();
+
+        Target<OrderEvent> next = target("three", "resharded", 2);
+        assertThat(open(next)).isEmpty();
+        assertThat(next.otherPositions()).containsOnly(new Target.OtherPosition("two", 0, ofTwo));
+        next.write("", ofThree, true, order(1));
+
+        assertThat(isSuperseded("two", 2)).isTrue();
+        assertThat(isSuperseded("two", 2)).as("after an idle check").isTrue();
+        Target<OrderEvent> resumed = target("two", "resharded");
+        resumed.write(open(resumed), ofTwo, false, List.of());
+        assertThat(isSuperseded("two", 2)).isFalse();
+    }
+
+    private boolean isSuperseded(String name, int shards) throws Exception {
+        Target<OrderEvent> target = target(name, "resharded");
+        assertThat(open(target)).isEqualTo(target.open());
+        return target.isSuperseded(new ShardLayout(shards, ""));
     }
 
     @Test

@@ -90,6 +90,13 @@ final class PostgresProjectionIT extends ProjectionContract {
     }
 
     @Override
+    Projection startInto(String target, String name, GroupClient orders) {
+        return JdbcProjection.of(name, Feed.of(orders, OrderEvent.class), database)
+                .onEvent(handlers(target).event())
+                .start();
+    }
+
+    @Override
     Target<OrderEvent> target(String name) {
         return new JdbcTarget<>(database, "orders", name, 0, handlers(name));
     }
@@ -140,6 +147,25 @@ final class PostgresProjectionIT extends ProjectionContract {
             assertThatThrownBy(() -> join(projection.rebuild())).hasMessageContaining("onReset");
             broken.set(false);
             assertCurrent(mistake, projection);
+        }
+    }
+
+    @Test
+    void anotherProjectionBeginsBesideARunningOneAndOtherwiseWhenItIsResumed() throws Exception {
+        ShardedService orders = startService(1, 1 << 30).get(0);
+        Orders.place(orders, 50, model);
+        try (Projection first = startInto("first", "first", orders)) {
+            assertCurrent("first", first);
+            try (Projection second = startInto("second", "second", orders)) {
+                Orders.place(orders, 50, model);
+                assertCurrent("second", second);
+                assertCurrent("first", first);
+            }
+        }
+
+        try (Projection third = start("third", orders, true)) {
+            follow(advice(third, "which this node does not run", "resume"));
+            assertCurrent("third", third);
         }
     }
 

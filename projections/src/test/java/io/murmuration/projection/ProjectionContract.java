@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ListAssert;
 import org.junit.jupiter.api.AfterAll;
@@ -45,6 +46,9 @@ abstract class ProjectionContract {
     abstract Server startServer() throws IOException;
 
     abstract Projection start(String name, GroupClient orders, boolean withState) throws Exception;
+
+    /** Starts a projection with as few handlers as possible, which writes where one named {@code target} would. */
+    abstract Projection startInto(String target, String name, GroupClient orders) throws Exception;
 
     /** The orders of each customer in the target. It fails if one was skipped, doubled or reordered. */
     abstract Map<String, Integer> contents(String name) throws Exception;
@@ -72,11 +76,18 @@ abstract class ProjectionContract {
     }
 
     final List<ShardedService> startService(int members, long bytes) {
-        nodes = new Nodes(folder, members);
+        return startService(folder, 2, members, bytes);
+    }
+
+    private List<ShardedService> startService(Path directory, int shards, int members, long bytes) {
+        if (nodes != null) {
+            nodes.close();
+        }
+        nodes = new Nodes(directory, members);
         var service = ShardedGroup.of(
                 "orders",
                 Orders.entities(Orders.WEEK, bytes),
-                ShardSettings.ofShards(2).withReplicationFactor(members));
+                ShardSettings.ofShards(shards).withReplicationFactor(members));
         List<ShardedService> started = IntStream.rangeClosed(1, members)
                 .mapToObj(n -> nodes.start(n, "disk").start(service))
                 .toList();
@@ -149,6 +160,74 @@ abstract class ProjectionContract {
             Orders.place(orders, 500, model);
             assertCurrent("late", late);
             assertThat(nodes.adminInNewJvm(0, "projections")).containsPattern("late +1 +n1 +running +0 ");
+        }
+    }
+
+    /** Waits until every shard has stopped with this problem, and returns the printed commands of one kind. */
+    final List<String> advice(Projection projection, String problem, String action) throws IOException {
+        awaitStatus(projection, all -> all.allMatch(shard -> shard.failure().contains(problem)));
+        List<String> commands = Pattern.compile("\"murmuration (projections " + action + " [^\"]+)\"")
+                .matcher(nodes.admin(1, "projections"))
+                .results()
+                .map(found -> found.group(1))
+                .distinct()
+                .toList();
+        assertThat(commands).isNotEmpty();
+        return commands;
+    }
+
+    final void follow(List<String> commands) throws IOException {
+        for (String command : commands) {
+            nodes.admin(0, command);
+        }
+    }
+
+    @Test
+    final void aRenamedProjectionStopsAndContinuesUnderItsOldName() throws Exception {
+        ShardedService orders = startService(1, 1 << 30).get(0);
+        Orders.place(orders, 50, model);
+        try (Projection before = startInto("renamed", "before", orders)) {
+            assertCurrent("renamed", before);
+        }
+        Orders.place(orders, 50, model);
+
+        List<String> forget;
+        try (Projection after = startInto("renamed", "after", orders)) {
+            awaitStatus(after, all -> all.allMatch(shard -> shard.isCurrent() || !shard.failure().isEmpty()));
+            assertThat(contents("renamed")).hasSize(50).allSatisfy((customer, count) -> assertThat(count).isOne());
+            forget = advice(after, "under the name before", "forget");
+        }
+
+        try (Projection before = startInto("renamed", "before", orders)) {
+            follow(forget);
+            assertCurrent("renamed", before);
+            assertThat(nodes.admin(0, "projections")).doesNotContain("after");
+        }
+    }
+
+    @Test
+    final void goingBackFromAnotherNumberOfShardsStopsAProjectionUntilItIsResumed() throws Exception {
+        ShardedService orders = startService(1, 1 << 30).get(0);
+        Orders.place(orders, 50, model);
+        try (Projection old = startInto("back", "of-two", orders)) {
+            assertCurrent("back", old);
+        }
+        orders = startService(folder.resolve("three"), 3, 1, 1 << 30).get(0);
+        try (Projection next = startInto("back", "of-three", orders)) {
+            assertCurrent("back", next);
+        }
+
+        orders = startService(1, 1 << 30).get(0);
+        Orders.place(orders, 50, model);
+        try (Projection old = startInto("back", "of-two", orders)) {
+            awaitStatus(old, all -> all.allMatch(shard -> shard.isCurrent() || !shard.failure().isEmpty()));
+            assertThat(contents("back")).allSatisfy((customer, count) -> assertThat(count).isOne());
+            follow(advice(old, "another number of shards", "resume"));
+            assertCurrent("back", old);
+        }
+        try (Projection old = startInto("back", "of-two", orders)) {
+            Orders.place(orders, 50, model);
+            assertCurrent("back", old);
         }
     }
 

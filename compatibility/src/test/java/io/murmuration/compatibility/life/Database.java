@@ -78,19 +78,6 @@ final class Database implements AutoCloseable {
         return values;
     }
 
-    /** Lets a projection from before a resharding continue, as the manual says. */
-    void reinstate(String projection) {
-        try {
-            update(
-                    own,
-                    "UPDATE murmuration_offsets SET progress = replace(progress, 'superseded ', '')"
-                            + " WHERE projection = ?",
-                    projection);
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
     static int update(Connection connection, String sql, Object... values) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             for (int i = 0; i < values.length; i++) {

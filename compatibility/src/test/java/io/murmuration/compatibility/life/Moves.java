@@ -67,7 +67,6 @@ final class Moves {
     /** A backup from before a resharding needs the shards and the projections of that time. */
     private static void restoreEarlier(Life life) throws IOException {
         Saved saved = life.earlier;
-        reinstateProjections(life, saved.release());
         if (life.followsUndo) {
             // The backup is newer than the deployed release, which may be unable to read it.
             life.previous = life.release;
@@ -79,13 +78,6 @@ final class Moves {
         });
         life.operator.expectRebuildBetween(saved.release(), life.release);
         startOver(life, saved.backup(), saved.model());
-    }
-
-    /** Each report has its own rows, and the history may keep undone events. */
-    static void reinstateProjections(Life life, Release earlier) {
-        if (earlier.projections != life.release.projections) {
-            List.of(earlier.report(), earlier.history()).forEach(life.targets.database::reinstate);
-        }
     }
 
     private static void reshard(Life life) throws IOException {

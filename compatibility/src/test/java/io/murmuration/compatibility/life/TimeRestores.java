@@ -37,7 +37,6 @@ final class TimeRestores {
     private static void undoStep(Life life) throws IOException {
         Moment moment = life.beforePreviousStep;
         Path backup = backupUntil(life, moment.time().toString());
-        Moves.reinstateProjections(life, moment.release());
         life.release = moment.release();
         life.previous = moment.previous();
         Moves.startOver(life, backup, moment.model());

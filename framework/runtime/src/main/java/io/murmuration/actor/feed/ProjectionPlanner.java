@@ -31,12 +31,17 @@ final class ProjectionPlanner {
     /** Leaves the target as it is, until an operator decides. */
     record Stop(Standing standing, String why) implements Plan {}
 
+    private static final String SUPERSEDED = "The service has since written to the target with another number of"
+            + " shards or partition rule. If that has loaded the state into the same tables or topic, empty them,"
+            + " and rebuild.";
+
     private final ProjectionSpec<?> spec;
     private final int shard;
     private final ProjectionRecord known;
     private final ProjectionNotes notes;
     private final Position stored;
     private final boolean resharded;
+    private final boolean superseded;
     private final FeedOrigin origin;
 
     ProjectionPlanner(
@@ -47,15 +52,50 @@ final class ProjectionPlanner {
         this.notes = known.notes();
         this.stored = found.own();
         this.resharded = found.contradict(ShardLayout.of(spec.feed().access()));
+        this.superseded = found.superseded();
         this.origin = origin;
     }
 
-    /** Takes the feed's answer for the target's offset, if it has one. */
-    Plan plan(Presence presence) {
-        FeedOffset offset = stored.offset();
+    /**
+     * Takes the feed's answer for the target's offset, if it has one.
+     *
+     * @param formerName see {@link FormerName}
+     */
+    Plan plan(Presence presence, @Nullable String formerName) {
         if (resharded) {
             return new Stop(Standing.RESHARDED, ProjectionRecord.RESHARDED);
         }
+        Plan plan = fromOwnPosition(presence);
+        if (isRebuildDue()) {
+            return plan;
+        }
+        if (superseded) {
+            return afterOtherLayout(plan);
+        }
+        boolean undecided = !known.hadPosition() && !notes.standing().isTrusted() && notes.request() == Request.NONE;
+        return formerName != null && undecided ? afterOtherName(formerName, plan) : plan;
+    }
+
+    private Plan afterOtherLayout(Plan plan) {
+        return switch (plan) {
+            case Stop stop -> new Stop(stop.standing(), SUPERSEDED + " " + stop.why());
+            case Follow follow -> stop(follow, true, SUPERSEDED);
+            case Reset _ -> gap(notes.reached(), SUPERSEDED);
+        };
+    }
+
+    /** A reset would not help, because nodes of the previous release may still write under the other name. */
+    private Plan afterOtherName(String former, Plan plan) {
+        String problem = "The target has this feed's events under the name " + former
+                + ", which this node does not run. If the projection was renamed, it would write them twice: restore"
+                + " that name, and run " + commandForAll("forget") + ".";
+        return plan instanceof Stop stop
+                ? new Stop(stop.standing(), problem + " Otherwise: " + stop.why())
+                : new Stop(Standing.FORKED, problem + " If it is another one, run " + commandForAll("resume") + ".");
+    }
+
+    private Plan fromOwnPosition(Presence presence) {
+        FeedOffset offset = stored.offset();
         if (isRebuildDue() || (offset == null && stored.exists())) {
             return spec.resets()
                     ? begin(true)
@@ -114,7 +154,8 @@ final class ProjectionPlanner {
             return refill("");
         }
         FeedOffset needed = start.equals(FeedOffset.START) ? start : notes.begun();
-        if (start.equals(FeedOffset.OLDEST) && !resets && !known.failure().isEmpty()) {
+        boolean failed = !known.failure().isEmpty() && notes.standing() != Standing.FORKED;
+        if (start.equals(FeedOffset.OLDEST) && !resets && failed) {
             // A full feed drops its oldest event at any moment, so that counts only if a failure has delayed the start.
             needed = new FeedOffset(known.count(), 0);
         }
@@ -241,8 +282,15 @@ final class ProjectionPlanner {
 
     /** Names the shard, because another one may decline the command, or not need it. */
     private String command(String action, String options) {
+        return quoted(action, (spec.feed().shards() == 1 ? "" : " --shard " + shard) + options);
+    }
+
+    private String commandForAll(String action) {
+        return quoted(action, "");
+    }
+
+    private String quoted(String action, String options) {
         return "\"murmuration projections " + action + " " + spec.name() + " --confirm "
-                + spec.feed().access().group() + (spec.feed().shards() == 1 ? "" : " --shard " + shard) + options
-                + "\"";
+                + spec.feed().access().group() + options + "\"";
     }
 }

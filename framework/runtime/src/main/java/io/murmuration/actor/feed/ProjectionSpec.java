@@ -6,6 +6,7 @@ import io.murmuration.machine.internal.Kinds;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -16,6 +17,7 @@ import org.slf4j.Logger;
  * @param start where it begins, and begins again; null for the state
  * @param resets whether its targets can discard what they hold
  * @param targets creates the target of a shard, without blocking
+ * @param runsHere whether this node runs a projection of the same service under some name
  * @param threads calls the targets
  * @param tickNanos the interval of its reports, from which all other delays follow
  * @param largeEntries has a permit for each shard that may hold an entry of several pages, which bounds the memory
@@ -27,6 +29,7 @@ public record ProjectionSpec<E>(
         @Nullable FeedOffset start,
         boolean resets,
         IntFunction<Target<E>> targets,
+        Predicate<String> runsHere,
         Executor threads,
         long tickNanos,
         Logger log,
@@ -40,10 +43,11 @@ public record ProjectionSpec<E>(
             @Nullable FeedOffset start,
             boolean resets,
             IntFunction<Target<E>> targets,
+            Predicate<String> runsHere,
             Executor threads,
             long tickNanos,
             Logger log) {
-        this(name, feed, instance, start, resets, targets, threads, tickNanos, log, new Semaphore(LARGE_ENTRIES_MAX));
+        this(name, feed, instance, start, resets, targets, runsHere, threads, tickNanos, log, new Semaphore(LARGE_ENTRIES_MAX));
     }
 
     public ProjectionSpec {

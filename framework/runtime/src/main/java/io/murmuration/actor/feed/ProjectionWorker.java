@@ -69,6 +69,9 @@ final class ProjectionWorker<E> {
     /** Whether the position must be written, even if there are no items. */
     private boolean moves;
 
+    /** Whether it has planned for a {@linkplain Target#isSuperseded superseded} target, and not written it since. */
+    private boolean superseded;
+
     private long writes;
 
     /** The write whose outcome is not known, and how many items it has. */
@@ -161,7 +164,7 @@ final class ProjectionWorker<E> {
         reachesTarget = false;
         Standing standing = notes.standing();
         call(
-                () -> TargetPositions.read(target, shard, spec.feed().shards(), standing),
+                () -> TargetPositions.read(target, shard, ShardLayout.of(spec.feed().access()), standing),
                 thrown -> "The target cannot be opened",
                 this::opened);
     }
@@ -169,9 +172,9 @@ final class ProjectionWorker<E> {
     private void opened(TargetPositions found) {
         reachesTarget = true;
         Position stored = found.own();
-        if (cursor != null && stored.equals(attempted) && !target.isPartial()) {
+        if (cursor != null && stored.equals(attempted) && !target.isPartial() && !found.superseded()) {
             written(stored);
-        } else if (cursor != null && stored.equals(position)) {
+        } else if (cursor != null && stored.equals(position) && found.superseded() == superseded) {
             proceed();
         } else {
             dropCursor();
@@ -202,9 +205,12 @@ final class ProjectionWorker<E> {
     private void compare(TargetPositions found) {
         FeedOffset offset = Objects.requireNonNullElse(position.offset(), FeedOffset.NEWEST);
         whenRead(
-                ask(new FeedQuery.ReadEvents(offset, 0)),
-                page -> whenRead(
-                        ask(FeedOrigin.QUERY), origin -> begin(found, page.presence(), FeedOrigin.of(origin))));
+                FormerName.find(spec, found.otherNames()),
+                former -> whenRead(
+                        ask(new FeedQuery.ReadEvents(offset, 0)),
+                        page -> whenRead(
+                                ask(FeedOrigin.QUERY),
+                                origin -> begin(found, page.presence(), FeedOrigin.of(origin), former.orElse(null)))));
     }
 
     private CompletionStage<FeedQuery.Events> ask(FeedQuery.ReadEvents query) {
@@ -221,14 +227,15 @@ final class ProjectionWorker<E> {
         }));
     }
 
-    private void begin(TargetPositions found, FeedQuery.Presence presence, FeedOrigin origin) {
+    private void begin(TargetPositions found, FeedQuery.Presence presence, FeedOrigin origin, @Nullable String formerName) {
         if (presence == FeedQuery.Presence.LOST
                 && notes.standing().isTrusted()
                 && notes.reached().equals(position.offset())) {
             // This worker has outlived the return of old data directories, which have undone what it had reached.
             notes = notes.withReached(ProjectionNotes.UNKNOWN);
         }
-        ProjectionPlanner.Plan plan = new ProjectionPlanner(spec, shard, report(initial), found, origin).plan(presence);
+        ProjectionPlanner.Plan plan = new ProjectionPlanner(spec, shard, report(initial), found, origin).plan(presence, formerName);
+        superseded = found.superseded();
         layout = ShardLayout.of(spec.feed().access());
         attempted = null;
         resets = false;
@@ -273,7 +280,7 @@ final class ProjectionWorker<E> {
         }
         cursor = new FeedCursor<>(spec.feed(), shard, plan.after(), spec.feed().pageBytes());
         Position to = Position.at(nextGeneration(), plan.after(), layout, plan.left());
-        if (to.equals(position) && !target.isPartial()) {
+        if (to.equals(position) && !target.isPartial() && !superseded) {
             notes = notes.withRefused(notes.refused() && plan.after().count() == count);
             adopt(to);
             proceed();
@@ -318,6 +325,7 @@ final class ProjectionWorker<E> {
         position = stored;
         attempted = null;
         moves = false;
+        superseded = false;
         generation = stored.generation();
         loaded = stored.loaded();
         count = offset.count();

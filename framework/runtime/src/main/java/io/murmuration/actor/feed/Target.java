@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * exactly once, however many nodes believe that they run the shard. The methods block, and are called one at a time.
  */
 public interface Target<E> {
+    /** A position that another projection of the same service has stored. */
+    record OtherPosition(String projection, int shard, String position) {}
+
     /**
      * Returns the stored position, or an empty text. It is called first, after each failure, and now and then while
      * idle.
@@ -18,6 +21,19 @@ public interface Target<E> {
     /** Returns the position of another shard, or an empty text, without fencing its writer. The target is open. */
     default String positionOf(int otherShard) throws Exception {
         return "";
+    }
+
+    /** Returns the positions of all shards under other names. The target is open, and has none for this shard. */
+    default List<OtherPosition> otherPositions() throws Exception {
+        return List.of();
+    }
+
+    /**
+     * Whether {@link #open} has found that the service has written with another layout since this shard did. That lasts
+     * until the next write. It does not block.
+     */
+    default boolean isSuperseded(ShardLayout layout) {
+        return false;
     }
 
     /**

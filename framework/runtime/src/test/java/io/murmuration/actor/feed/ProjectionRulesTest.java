@@ -20,6 +20,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Entities;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +50,18 @@ final class ProjectionRulesTest {
         final List<String> commits = new ArrayList<>();
         boolean knowsOfEarlierWrites;
         Map<Integer, Letters> otherShards = Map.of();
+        List<OtherPosition> otherNames = List.of();
+        boolean superseded;
+
+        @Override
+        public List<OtherPosition> otherPositions() {
+            return otherNames;
+        }
+
+        @Override
+        public boolean isSuperseded(ShardLayout layout) {
+            return superseded;
+        }
 
         @Override
         public String positionOf(int otherShard) {
@@ -74,6 +87,7 @@ final class ProjectionRulesTest {
                 throw new IOException("a constraint is violated");
             }
             position = to;
+            superseded = false;
             letters = resets ? "" : letters;
             for (Feed.Item<String> item : items) {
                 letters += item instanceof Feed.Event<?> event
@@ -587,6 +601,148 @@ final class ProjectionRulesTest {
         assertThatThrownBy(this::rebuild).hasMessageContaining("new name");
         assertThatThrownBy(() -> resume(true)).hasMessageContaining("new name");
         assertStopped("a");
+    }
+
+    /** Gives the target these events under the name "old". */
+    private void writeUnderOldName(String letters) {
+        shard.publish(letters);
+        target.letters += letters;
+        target.otherNames = List.of(new Target.OtherPosition("old", 0, "0 " + shard.feed.end() + " " + shard.shards));
+    }
+
+    @Test
+    void aNewNameWritesNothingBesideAnotherThatTheNodeDoesNotRun() {
+        for (FeedOffset at : Arrays.asList(START, OLDEST, NEWEST, STATE)) {
+            for (boolean declared : at == STATE ? List.of(true) : List.of(true, false)) {
+                shard = new ScriptedShard(FeatureLevel.LATEST);
+                target = new Letters();
+                resets = declared;
+                writeUnderOldName("ab");
+
+                begin(at, "c");
+
+                assertStopped("ab", RESUME);
+                assertThat(target.commits).isEmpty();
+                assertThat(shard.record().failure())
+                        .contains("under the name old", "\"murmuration projections forget p --confirm bank\"");
+                target.letters = "";
+                resume(false);
+                assertCurrent(NEWEST.equals(at) ? "c" : "abc");
+            }
+        }
+    }
+
+    @Test
+    void aNewProjectionBeginsBesideOneThatTheNodeRuns() {
+        writeUnderOldName("ab");
+        target.letters = "";
+        shard.siblings.add("old");
+
+        begin(START, "c");
+
+        assertCurrent("abc");
+        assertThat(shard.logged).noneMatch(line -> line.getLevel() == Level.WARN);
+    }
+
+    @Test
+    void aNewProjectionNeedsNoOperatorIfTheNodeStartsTheOtherLater() {
+        resets = false;
+        writeUnderOldName("a");
+        target.letters = "";
+        shard.dropEvents();
+        shard.publish("b");
+        begin(OLDEST, "");
+
+        shard.siblings.add("old");
+        publish("c");
+
+        assertCurrent("bc");
+    }
+
+    @Test
+    void aRenamedProjectionStopsAfterARestoreAndAfterItsEventsWereDropped() {
+        shard.publish("a");
+        ScriptedShard restored = shard.restored();
+        writeUnderOldName("X");
+        ScriptedShard original = shard;
+        start = START;
+        runOn(restored);
+        assertStopped("X", RESUME);
+
+        original.publish("b");
+        original.dropEvents();
+        runOn(original);
+        assertStopped("X", ACCEPT_GAP);
+        assertThat(shard.record().failure()).contains("under the name old");
+    }
+
+    @Test
+    void aShardWithoutEventsStopsWithTheOtherShardsOfARenamedProjection() {
+        shard.shards = 2;
+        writeUnderOldName("a");
+        ScriptedShard empty = new ScriptedShard(FeatureLevel.LATEST);
+        empty.shards = 2;
+        empty.number = 1;
+        empty.firstShard = shard;
+        start = START;
+
+        runOn(empty);
+
+        assertStopped("a", RESUME);
+    }
+
+    @Test
+    void aNewNameContinuesInTheTargetAfterAResharding() {
+        for (int shards : List.of(1, 2)) {
+            shard = new ScriptedShard(FeatureLevel.LATEST);
+            shard.shards = shards;
+            target = new Letters();
+            writeUnderOldName("ab");
+            shard = ScriptedShard.resharded("ab");
+
+            begin(OLDEST, "c");
+
+            assertCurrent("abc");
+        }
+    }
+
+    @Test
+    void aTargetThatAnotherLayoutHasWrittenSinceNeedsADecision() {
+        begin(STATE, "a");
+        target.superseded = true;
+        shard.run(TICKS);
+        publish("b");
+        assertStopped("a", REBUILD, RESUME);
+        assertThat(shard.record().failure()).contains("another number of shards", "empty them");
+        resume(false);
+        assertCurrent("ab");
+
+        target.superseded = true;
+        shard.run(TICKS);
+        resume(false);
+        assertThat(target.superseded).as("without an event to write").isFalse();
+
+        target.superseded = true;
+        overtake("c");
+        assertStopped("ab", REBUILD, ACCEPT_GAP);
+        rebuild();
+        assertCurrent("abc");
+    }
+
+    @Test
+    void oneCommandResumesFromABackupThatPrecedesAResharding() {
+        begin(START, "a");
+        ScriptedShard restored = shard.restored();
+        publish("X");
+        target.superseded = true;
+        runOn(restored);
+        publish("b");
+        assertStopped("aX", REBUILD, RESUME);
+        assertThat(shard.record().failure()).contains("another number of shards", "not in the history");
+
+        resume(false);
+
+        assertCurrent("aXb");
     }
 
     @Test

@@ -52,6 +52,7 @@ final class ProjectionRunnerTest {
                         FeedOffset.START,
                         true,
                         number -> null,
+                        name -> false,
                         Runnable::run,
                         1,
                         NOPLogger.NOP_LOGGER),

@@ -66,6 +66,7 @@ final class ScriptedShard {
     final List<ProjectionRunner<?>> runners = new ArrayList<>();
     final Queue<SubstituteLoggingEvent> logged = new ArrayDeque<>();
     final Semaphore largeEntries = new Semaphore(1);
+    final List<String> siblings = new ArrayList<>();
     String state = "";
     int shards = 1;
     StateMachine<?> machine;
@@ -186,6 +187,7 @@ final class ScriptedShard {
                 start,
                 resets,
                 shard -> target,
+                siblings::contains,
                 tasks::add,
                 1,
                 new SubstituteLogger("p", logged, false),

@@ -139,6 +139,7 @@ public final class SimProjections {
                     name.equals(STATE) ? null : FeedOffset.START,
                     true,
                     targets::get,
+                    tables::containsKey,
                     threads,
                     tick,
                     NOPLogger.NOP_LOGGER);

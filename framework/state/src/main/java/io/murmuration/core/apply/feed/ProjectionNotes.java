@@ -32,7 +32,7 @@ public record ProjectionNotes(
         /** It has no offset of another history, and is about to be filled. */
         STARTING,
         FOLLOWING,
-        /** It has events of another history, and would miss none of this one if it were resumed. */
+        /** It has events of another history or name, and would miss none of this feed if it were resumed. */
         FORKED,
         /** It may miss events if it is resumed. */
         GAP,
