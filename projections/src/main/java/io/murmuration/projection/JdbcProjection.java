@@ -33,8 +33,8 @@ public final class JdbcProjection<E> {
         /**
          * Processes one value.
          *
-         * @param connection an open transaction, which the projection commits. It refuses calls and SQL that end it.
-         *     In PostgreSQL, what a call sets on it does not hold for the next call
+         * @param connection an open transaction, which the projection commits. It refuses calls and SQL that end it. In
+         *     PostgreSQL, what a call sets on it does not hold for the next call
          * @param value the event, the part of the state, or the shard
          * @throws Exception to roll back. The shard then retries this value until it succeeds
          */

@@ -73,7 +73,8 @@ final class KafkaTarget<E> implements Target<E> {
     KafkaTarget(Map<String, Object> settings, String topic, String service, String name, int shard, FeedJson json) {
         this.settings = settings;
         this.name = name;
-        this.keysOfService = Pattern.compile(Pattern.quote("murmuration." + service) + "\\.([\\w-]+)\\.(\\d{1,9})(/.*)?");
+        this.keysOfService =
+                Pattern.compile(Pattern.quote("murmuration." + service) + "\\.([\\w-]+)\\.(\\d{1,9})(/.*)?");
         this.idPrefix = "murmuration." + service + "." + name + ".";
         this.id = idPrefix + shard;
         this.topic = new KafkaTopic(topic, complete(settings, id));
@@ -165,7 +166,9 @@ final class KafkaTarget<E> implements Target<E> {
         return stored;
     }
 
-    /** Only a write may move the position past those of other projections, whose order decides {@link #isSuperseded}. */
+    /**
+     * Only a write may move the position past those of other projections, whose order decides {@link #isSuperseded}.
+     */
     private void storeAgain(String known) throws ExecutionException, InterruptedException {
         if (later.isEmpty()) {
             transact(offsetRecords(known));

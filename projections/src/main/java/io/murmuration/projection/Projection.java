@@ -173,7 +173,8 @@ public final class Projection implements AutoCloseable {
 
     /**
      * Lets the shards continue that have stopped because their target has events of another history, as after a
-     * restore, or of another name. The target keeps those, and gets exactly the events that it lacks. Other shards are not affected.
+     * restore, or of another name. The target keeps those, and gets exactly the events that it lacks. Other shards are
+     * not affected.
      *
      * @return a stage that completes when the request is logged. It fails with a
      *     {@link io.murmuration.DeclinedException} if a shard has reported that it may miss events

@@ -15,6 +15,7 @@ import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -193,8 +194,13 @@ abstract class ProjectionContract {
 
         List<String> forget;
         try (Projection after = startInto("renamed", "after", orders)) {
-            awaitStatus(after, all -> all.allMatch(shard -> shard.isCurrent() || !shard.failure().isEmpty()));
-            assertThat(contents("renamed")).hasSize(50).allSatisfy((customer, count) -> assertThat(count).isOne());
+            awaitStatus(
+                    after,
+                    all -> all.allMatch(
+                            shard -> shard.isCurrent() || !shard.failure().isEmpty()));
+            assertThat(contents("renamed"))
+                    .hasSize(50)
+                    .allSatisfy((customer, count) -> assertThat(count).isOne());
             forget = advice(after, "under the name before", "forget");
         }
 
@@ -212,7 +218,8 @@ abstract class ProjectionContract {
         try (Projection old = startInto("back", "of-two", orders)) {
             assertCurrent("back", old);
         }
-        orders = startService(folder.resolve("three"), 3, 1, 1 << 30).get(0);
+        orders = startService(Files.createDirectory(folder.resolve("three")), 3, 1, 1 << 30)
+                .get(0);
         try (Projection next = startInto("back", "of-three", orders)) {
             assertCurrent("back", next);
         }
@@ -220,8 +227,12 @@ abstract class ProjectionContract {
         orders = startService(1, 1 << 30).get(0);
         Orders.place(orders, 50, model);
         try (Projection old = startInto("back", "of-two", orders)) {
-            awaitStatus(old, all -> all.allMatch(shard -> shard.isCurrent() || !shard.failure().isEmpty()));
-            assertThat(contents("back")).allSatisfy((customer, count) -> assertThat(count).isOne());
+            awaitStatus(
+                    old,
+                    all -> all.allMatch(
+                            shard -> shard.isCurrent() || !shard.failure().isEmpty()));
+            assertThat(contents("back"))
+                    .allSatisfy((customer, count) -> assertThat(count).isOne());
             follow(advice(old, "another number of shards", "resume"));
             assertCurrent("back", old);
         }

@@ -60,8 +60,8 @@ final class CountsTest {
             })
             .onRows(
                     Size.class,
-                    (box, rows, size, meta) ->
-                            Applied.of(box, rows.count(ITEMS.all(), size.limit()).value()))
+                    (box, rows, size, meta) -> Applied.of(
+                            box, rows.count(ITEMS.all(), size.limit()).value()))
             .on(Empty.class, (box, empty, meta) -> Applied.of(box).delete())
             .counting(AtLeast.class, query -> SIZE.atLeast(query.size()).in(query.tenant()), (count, query) -> count)
             .counting(All.class, query -> ITEMS.all(), (count, query) -> count)

@@ -42,8 +42,10 @@ class CodecReleasedRecordsTest {
 
     private static final Meta META = new Meta(3, 2, Instant.ofEpochSecond(5), Duration.ofSeconds(1), new UUID(7, 8), 4);
     private static final Audit AUDIT = new Audit(META, Applied.of(1L, "ok"), new RowCount(9, false));
-    private static final Old.Audit OLD =
-            new Old.Audit(new OldMeta(3, 2, META.time(), META.elapsed()), new OldApplied<>(1L, "ok", null), new OldRowCount(9, false));
+    private static final Old.Audit OLD = new Old.Audit(
+            new OldMeta(3, 2, META.time(), META.elapsed()),
+            new OldApplied<>(1L, "ok", null),
+            new OldRowCount(9, false));
 
     private static Codec released;
     private static Codec current;

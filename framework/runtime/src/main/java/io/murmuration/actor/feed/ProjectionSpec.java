@@ -47,7 +47,18 @@ public record ProjectionSpec<E>(
             Executor threads,
             long tickNanos,
             Logger log) {
-        this(name, feed, instance, start, resets, targets, runsHere, threads, tickNanos, log, new Semaphore(LARGE_ENTRIES_MAX));
+        this(
+                name,
+                feed,
+                instance,
+                start,
+                resets,
+                targets,
+                runsHere,
+                threads,
+                tickNanos,
+                log,
+                new Semaphore(LARGE_ENTRIES_MAX));
     }
 
     public ProjectionSpec {

@@ -164,7 +164,8 @@ final class ProjectionWorker<E> {
         reachesTarget = false;
         Standing standing = notes.standing();
         call(
-                () -> TargetPositions.read(target, shard, ShardLayout.of(spec.feed().access()), standing),
+                () -> TargetPositions.read(
+                        target, shard, ShardLayout.of(spec.feed().access()), standing),
                 thrown -> "The target cannot be opened",
                 this::opened);
     }
@@ -227,14 +228,16 @@ final class ProjectionWorker<E> {
         }));
     }
 
-    private void begin(TargetPositions found, FeedQuery.Presence presence, FeedOrigin origin, @Nullable String formerName) {
+    private void begin(
+            TargetPositions found, FeedQuery.Presence presence, FeedOrigin origin, @Nullable String formerName) {
         if (presence == FeedQuery.Presence.LOST
                 && notes.standing().isTrusted()
                 && notes.reached().equals(position.offset())) {
             // This worker has outlived the return of old data directories, which have undone what it had reached.
             notes = notes.withReached(ProjectionNotes.UNKNOWN);
         }
-        ProjectionPlanner.Plan plan = new ProjectionPlanner(spec, shard, report(initial), found, origin).plan(presence, formerName);
+        ProjectionPlanner.Plan plan =
+                new ProjectionPlanner(spec, shard, report(initial), found, origin).plan(presence, formerName);
         superseded = found.superseded();
         layout = ShardLayout.of(spec.feed().access());
         attempted = null;

@@ -613,7 +613,7 @@ final class ProjectionRulesTest {
     @Test
     void aNewNameWritesNothingBesideAnotherThatTheNodeDoesNotRun() {
         for (FeedOffset at : Arrays.asList(START, OLDEST, NEWEST, STATE)) {
-            for (boolean declared : at == STATE ? List.of(true) : List.of(true, false)) {
+            for (boolean declared : at == null ? List.of(true) : List.of(true, false)) {
                 shard = new ScriptedShard(FeatureLevel.LATEST);
                 target = new Letters();
                 resets = declared;
