@@ -78,7 +78,7 @@ final class ProjectionPlanner {
 
     private Plan afterOtherLayout(Plan plan) {
         return switch (plan) {
-            case Stop stop -> new Stop(stop.standing(), SUPERSEDED + " " + stop.why());
+            case Stop stop -> stop;
             case Follow follow -> stop(follow, true, SUPERSEDED);
             case Reset _ -> gap(notes.reached(), SUPERSEDED);
         };
@@ -107,7 +107,8 @@ final class ProjectionPlanner {
         if (lacksEdits() && notes.request() != Request.ACCEPT_GAP) {
             return new Stop(
                     Standing.EDITED,
-                    "The service was imported from an edited export, and the target lacks those edits. Run "
+                    gravest("The service was imported from an edited export, and the target lacks those edits.")
+                            + " Run "
                             + command("rebuild", "") + " to erase and refill the target, or "
                             + command("resume", " --accept-gap") + " to keep it.");
         }
@@ -264,10 +265,15 @@ final class ProjectionPlanner {
                 || (spec.resets() && origin.first().count() == 0 && !FeedOffset.NEWEST.equals(spec.start()));
         return new Stop(
                 exact ? Standing.FORKED : Standing.GAP,
-                problem + (dropped ? " " + dropped(resumed.after()) : "") + " Run "
+                gravest(problem) + (dropped ? " " + dropped(resumed.after()) : "") + " Run "
                         + (rebuilds ? command("rebuild", "") + " to erase and refill the target, or " : "")
                         + command("resume", exact ? "" : " --accept-gap")
                         + (rebuilds ? " to keep it." : " to keep the target and continue."));
+    }
+
+    /** A record has no room for two problems and their commands. */
+    private String gravest(String problem) {
+        return superseded ? SUPERSEDED : problem;
     }
 
     private String dropped(FeedOffset after) {

@@ -301,7 +301,8 @@ final class ProjectionWorker<E> {
             spec.log().warn("[{}] resets its target ({})", spec.label(shard), plan.why());
             failure.report(plan.why() + " It is being refilled.");
         }
-        if (report(initial).hadPosition()) {
+        // A rebuild also discards what the target has got under another name.
+        if (report(initial).hadPosition() || wanted > generation) {
             target.expectEarlierWrites();
         }
         FeedOffset after = plan.after();

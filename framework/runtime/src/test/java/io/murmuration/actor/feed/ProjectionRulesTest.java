@@ -633,6 +633,17 @@ final class ProjectionRulesTest {
     }
 
     @Test
+    void aRebuildUnderANewNameDiscardsWhatTheOldOneHasWritten() {
+        writeUnderOldName("ab");
+        begin(START, "c");
+
+        rebuild();
+
+        assertCurrent("abc");
+        assertThat(target.knowsOfEarlierWrites).isTrue();
+    }
+
+    @Test
     void aNewProjectionBeginsBesideOneThatTheNodeRuns() {
         writeUnderOldName("ab");
         target.letters = "";
@@ -738,7 +749,7 @@ final class ProjectionRulesTest {
         runOn(restored);
         publish("b");
         assertStopped("aX", REBUILD, RESUME);
-        assertThat(shard.record().failure()).contains("another number of shards", "not in the history");
+        assertThat(shard.record().failure()).contains("another number of shards");
 
         resume(false);
 
