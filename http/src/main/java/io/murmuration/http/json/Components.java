@@ -1,7 +1,7 @@
 package io.murmuration.http.json;
 
 import io.murmuration.codec.cbor.DataClass;
-import io.murmuration.codec.cbor.ReleasedRecords;
+import io.murmuration.machine.RowCount;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
@@ -92,13 +92,21 @@ public record Components(Constructor<?> constructor, List<Part> parts) {
             for (RecordComponent each : components) {
                 parts.add(new Part(
                         type.getDeclaredField(each.getName()),
-                        ReleasedRecords.accessorOf(each),
+                        accessorOf(each),
                         canonical.getParameters()[parts.size()]));
             }
             return new Components(canonical, parts);
         } catch (ReflectiveOperationException impossible) {
             throw new IllegalStateException(impossible);
         }
+    }
+
+    /** {@link RowCount#value} throws for a count that has stopped early, whose JSON says so instead. */
+    private static Method accessorOf(RecordComponent component) throws NoSuchMethodException {
+        return component.getDeclaringRecord() == RowCount.class
+                        && component.getName().equals("value")
+                ? RowCount.class.getMethod("atLeast")
+                : component.getAccessor();
     }
 
     /** False if the class's module does not open its package. */
