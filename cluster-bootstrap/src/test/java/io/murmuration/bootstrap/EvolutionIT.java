@@ -77,7 +77,8 @@ class EvolutionIT {
                 .start(Group.of(GROUP, com.example.loans.Library.machine())
                         .handling(
                                 Lent.class,
-                                (lent, delivery) -> CompletableFuture.completedFuture(delivered.add(lent))));
+                                (lent, delivery) ->
+                                        CompletableFuture.completedFuture(lent).thenAccept(delivered::add)));
     }
 
     @Test

@@ -16,10 +16,12 @@ public interface EffectHandler<E> {
      *
      * @param effect the value that the fold emitted
      * @param delivery the effect's id, and the number of this attempt
-     * @return a stage that completes when the effect is done. If its value is a {@link io.murmuration.machine.Command},
-     *     that command is applied, once for the effect. Another stage or a future is awaited in the same way, and any
-     *     other value is ignored. If the stage fails, the effect is retried. At the timeout, and when leadership ends,
-     *     the stage is cancelled and a call that has not returned is interrupted
+     * @return a stage that completes when the effect is done, with null, {@link org.apache.pekko.Done} or a
+     *     {@link io.murmuration.machine.Command}. That command is applied, once for the effect. Another stage or a
+     *     future is awaited in the same way. After any other value, such as an HTTP response or an {@code Optional},
+     *     the effect stays pending, and this leader retries it only for an operator. If the stage fails, the effect is
+     *     retried. At the timeout, and when leadership ends, the stage is cancelled and a call that has not returned is
+     *     interrupted
      * @throws Exception to have the effect retried
      */
     CompletionStage<?> handle(E effect, Delivery delivery) throws Exception;

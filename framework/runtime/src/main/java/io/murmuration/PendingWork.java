@@ -63,7 +63,7 @@ public interface PendingWork {
     CompletionStage<Void> discardTimer(String id, Duration timeout);
 
     /**
-     * Ends the backoff of the first effect of a key.
+     * Ends the backoff or the suspension of the first effect of a key.
      *
      * @param id the effect's id
      * @param timeout how long to wait

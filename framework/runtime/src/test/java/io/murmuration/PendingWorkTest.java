@@ -20,10 +20,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -218,6 +221,36 @@ class PendingWorkTest {
     }
 
     @Test
+    void anInvalidResultKeepsItsEffectForTheFixedHandler() {
+        List<UUID> calls = new CopyOnWriteArrayList<>();
+        Replica<String> replica = start(group("invalid", reminders(), (mail, delivery) -> {
+            calls.add(delivery.id());
+            return completedFuture(Optional.of(new Undeliverable(mail.text(), "wrapped")));
+        }));
+
+        result(replica.ask(new Ring("hello")));
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(findings(replica, Finding.Kind.EFFECT_FAILING))
+                        .singleElement()
+                        .asString()
+                        .contains("completed with a java.util.Optional", "It is suspended"));
+        PendingWork.Effect pending = effects(replica).items().getFirst();
+        assertThat(pending.error()).contains("java.util.Optional");
+
+        Replica<String> fixed = restart(
+                group("invalid", reminders(), (mail, delivery) -> {
+                    calls.add(delivery.id());
+                    return completedFuture(new Undeliverable(mail.text(), "fixed"));
+                }),
+                false);
+
+        await().atMost(TIMEOUT).until(() -> result(fixed.<String>read(state -> state)), "hello: fixed"::equals);
+        assertThat(calls).containsExactly(pending.id(), pending.id());
+        assertThat(effects(fixed).total()).isZero();
+    }
+
+    @Test
     @Tag("slow")
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void aHundredThousandParkedTimersWriteNothingAndAllFireWhenTheReceiverReturns() {
@@ -226,8 +259,9 @@ class PendingWorkTest {
         Replica<String> replica = start(group(
                 "flood",
                 reminders().limitingEffects(1_000, 64 << 20),
-                (mail, delivery) ->
-                        up.get() ? completedFuture(received.add(mail.text())) : failedFuture(new IOException("down"))));
+                (mail, delivery) -> up.get()
+                        ? completedFuture(mail.text()).thenAccept(received::add)
+                        : failedFuture(new IOException("down"))));
         for (int from = 0; from < 101_000; from += 1_000) {
             List<String> keys = IntStream.range(from, from + 1_000)
                     .mapToObj(String::valueOf)
@@ -275,11 +309,16 @@ class PendingWorkTest {
                 .covering(Ring.class);
         Replica<String> replica = start(Group.of("blocked", machine)
                 .delivering(DeliverySettings.DEFAULT.withTimeout(HOUR))
-                .handling(Alert.class, (alert, delivery) -> completedFuture(other.complete(alert.text())))
+                .handling(
+                        Alert.class,
+                        (alert, delivery) -> completedFuture(alert.text()).thenAccept(other::complete))
                 .handling(Mail.class, (mail, delivery) -> {
                     calls.incrementAndGet();
                     database.acquire();
-                    return completedFuture(delivery.attempt() == 1 && firstAttempts.add(mail.text()));
+                    if (delivery.attempt() == 1) {
+                        firstAttempts.add(mail.text());
+                    }
+                    return completedFuture(null);
                 }));
         try {
             IntStream.range(0, 400)

@@ -350,7 +350,7 @@ public final class SimulatedCluster<S> {
      *
      * @param type an effect's class, or a sealed interface of several
      * @param handler called on the thread that calls {@link #run}, for all nodes and groups. It must return a completed
-     *     stage. An {@link AssertionError} ends the run, and any other failure is retried
+     *     stage. An {@link AssertionError} or an invalid result ends the run, and any other failure is retried
      * @param <E> the type of the effects
      * @return a copy with the handler
      * @throws IllegalArgumentException if the last release declares no such effect, or it has a handler already

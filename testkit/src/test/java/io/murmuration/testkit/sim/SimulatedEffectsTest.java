@@ -3,13 +3,17 @@ package io.murmuration.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.EffectHandler;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -100,6 +104,22 @@ final class SimulatedEffectsTest {
                     .seed(seed)
                     .run((random, caller) -> random.nextBoolean() ? Clock.START : Clock.BEAT);
             assertThat(report.coverage().timersFired()).as("seed %d", seed).isPositive();
+        }
+    }
+
+    @Test
+    void blamesAHandlerWhoseResultIsInvalid() {
+        ShardedGroup<Integer> service =
+                ShardedGroup.of("shop", SHOP, Shop.class, any -> "a", ShardSettings.ofShards(2));
+        EffectHandler<Charge> wrapping =
+                (charge, delivery) -> CompletableFuture.completedFuture(Optional.of(new Paid(charge.amount())));
+
+        for (SimulatedCluster<Integer> cluster : List.of(
+                SimulatedCluster.of(SHOP).handling(Charge.class, wrapping),
+                SimulatedCluster.of(service.handling(Charge.class, wrapping)))) {
+            assertThatThrownBy(() -> cluster.faults().run((random, caller) -> new Buy(1)))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("The handler of Charge[amount=1] completed with a java.util.Optional");
         }
     }
 

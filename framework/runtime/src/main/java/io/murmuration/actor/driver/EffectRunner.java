@@ -5,9 +5,11 @@ import io.murmuration.Delivery;
 import io.murmuration.DeliverySettings;
 import io.murmuration.EffectHandler;
 import io.murmuration.Group;
+import io.murmuration.actor.HandlerResults;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.core.apply.leader.DeliveryLimits;
 import io.murmuration.core.apply.leader.LeaderPort.Attempt;
+import io.murmuration.core.apply.leader.LeaderPort.InvalidResult;
 import io.murmuration.core.apply.leader.LeaderPort.ResultRefused;
 import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.core.model.Codec;
@@ -266,11 +268,7 @@ public final class EffectRunner {
     private MachineMessage outcome(long attempt, Call call, @Nullable Object value, @Nullable Throwable failure) {
         try {
             if (failure == null) {
-                MachineMessage result = result(attempt, value, false);
-                return result instanceof MachineMessage.NotDelivered refused
-                        ? new MachineMessage.NotDelivered(
-                                attempt, refused.error(), new ResultRefused(refused.error(), refused.cause()))
-                        : result;
+                return completion(attempt, value);
             }
             Throwable cause = ApplicationErrors.describable(
                     failure instanceof CompletionException && failure.getCause() != null
@@ -292,14 +290,27 @@ public final class EffectRunner {
         }
     }
 
-    private MachineMessage result(long attempt, @Nullable Object value, boolean givenUp) {
+    private MachineMessage completion(long attempt, @Nullable Object value) {
         if (value instanceof FromEntry.Logged<?> logged) {
             return new MachineMessage.Delivered(
                     attempt, null, new Source.Dependency(logged.group(), logged.index()), false);
         }
+        String invalid = HandlerResults.whyInvalid(value);
+        if (invalid != null) {
+            String error = "its handler " + invalid;
+            return new MachineMessage.NotDelivered(attempt, error, new InvalidResult(error));
+        }
         if (!(value instanceof Command<?> command)) {
             return new MachineMessage.Delivered(attempt, null);
         }
+        MachineMessage result = result(attempt, command, false);
+        return result instanceof MachineMessage.NotDelivered refused
+                ? new MachineMessage.NotDelivered(
+                        attempt, refused.error(), new ResultRefused(refused.error(), refused.cause()))
+                : result;
+    }
+
+    private MachineMessage result(long attempt, Command<?> command, boolean givenUp) {
         String problem = "its handler returned a " + command.getClass().getName();
         if (group.machine().commands().stream().noneMatch(type -> type.isInstance(command))) {
             return new MachineMessage.NotDelivered(attempt, problem + ", which has no fold", null);

@@ -4,6 +4,7 @@ import static io.murmuration.actor.status.FollowerExplainer.seconds;
 
 import io.murmuration.Finding;
 import io.murmuration.Finding.Kind;
+import io.murmuration.actor.HandlerResults;
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.apply.leader.TimerHold;
@@ -174,7 +175,7 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         String error = Printable.of(effect.error(), TEXT_CHARS_MAX);
         return String.format(
                 Locale.ROOT,
-                "An effect is failing (key %s, type %s, id %s, attempts %,d): %s%s It is retried, and"
+                "An effect is failing (key %s, type %s, id %s, attempts %,d): %s%s %s, and"
                         + " later effects of its key wait. %s%s"
                         + " Failing effects: %,d of %,d pending.",
                 Printable.quoted(effect.key()),
@@ -183,6 +184,7 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                 effect.attempts(),
                 error,
                 error.endsWith(".") ? "" : ".",
+                effect.suspended() ? "It is suspended" : "It is retried",
                 remedyOf(effect),
                 heldUp(effect.partitions()),
                 view.delivering().failing(),
@@ -190,6 +192,11 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
     }
 
     private static String remedyOf(ManagedView.Failing effect) {
+        if (effect.suspended()) {
+            return HandlerResults.REMEDY + " After that deployment, the effect is delivered again with the same id. If"
+                    + " its work is done and no fold needs its result, run " + Remedy.discardEffect(effect.id())
+                    + " first.";
+        }
         if (effect.resultWaits()) {
             return "It completes by itself when that cause has ended. Discarding it would lose its result.";
         }

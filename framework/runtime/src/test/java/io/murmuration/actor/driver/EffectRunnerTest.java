@@ -10,6 +10,7 @@ import io.murmuration.Group;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.core.apply.TestCodec;
 import io.murmuration.core.apply.leader.LeaderPort.Attempt;
+import io.murmuration.core.apply.leader.LeaderPort.InvalidResult;
 import io.murmuration.core.apply.leader.LeaderPort.ResultRefused;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.Command;
@@ -17,11 +18,13 @@ import io.murmuration.machine.StateMachine;
 import java.io.IOException;
 import java.io.Serializable;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
 import org.junit.jupiter.api.Test;
 
 /** What a handler's exception or stage means for its attempt. */
@@ -102,8 +105,39 @@ class EffectRunnerTest {
         task.run();
 
         assertThat(outcome.get(30, TimeUnit.SECONDS)).isEqualTo(delivered("sent"));
-        assertThat(run(1, (mail, delivery) -> completedFuture(List.of(failedFuture(down)))))
-                .isCompletedWithValue(delivered(null));
+    }
+
+    @Test
+    void nullAndDoneCompleteAnEffectWithoutAResult() {
+        assertThat(run(1, (mail, delivery) -> completedFuture(null))).isCompletedWithValue(delivered(null));
+        assertThat(run(1, (mail, delivery) -> completedFuture(Done.done()))).isCompletedWithValue(delivered(null));
+    }
+
+    @Test
+    void anyOtherValueIsInvalidAndNeverGivenUp() {
+        AttemptLimit<Mail> limit = new AttemptLimit<>(1, (mail, error) -> new Note("not sent"));
+        for (Object value : List.of(
+                "secret",
+                false,
+                503,
+                new Mail("secret"),
+                Optional.empty(),
+                Optional.of(new Note("secret")),
+                List.of(new Note("secret")),
+                List.of(failedFuture(down)),
+                down)) {
+            EffectHandler<Mail> direct = (mail, delivery) -> completedFuture(value);
+            EffectHandler<Mail> nested = (mail, delivery) -> completedFuture(completedFuture(value));
+
+            for (EffectHandler<Mail> handler : List.of(direct, nested, limit.on(direct))) {
+                assertThat(run(1, handler).join()).isInstanceOfSatisfying(MachineMessage.NotDelivered.class, ended -> {
+                    assertThat(ended.cause()).isInstanceOf(InvalidResult.class);
+                    assertThat(ended.error())
+                            .contains(value.getClass().getName())
+                            .doesNotContain("secret");
+                });
+            }
+        }
     }
 
     @Test

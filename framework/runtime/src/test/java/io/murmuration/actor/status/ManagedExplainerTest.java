@@ -187,6 +187,16 @@ final class ManagedExplainerTest {
     }
 
     @Test
+    void advisesToFixTheHandlerOfASuspendedEffect() {
+        UUID id = new UUID(1, 2);
+        failing = new ManagedView.Failing("a", "x.Charge", id, 1, "its value is wrong", false, true, false, List.of());
+
+        assertThat(only(Kind.EFFECT_FAILING))
+                .contains("its value is wrong. It is suspended", "thenAccept", "effects discard " + id)
+                .doesNotContain("It is retried", "Repair");
+    }
+
+    @Test
     void namesAFailingEffectOnOneBoundedLine() {
         UUID id = new UUID(1, 2);
         failing = new ManagedView.Failing("a\n\"%s", "x.Mail", id, 7, "refused\r\n" + "x".repeat(4_000), false);
@@ -204,7 +214,8 @@ final class ManagedExplainerTest {
 
     @Test
     void advisesToWaitForACommandToAnotherShard() {
-        failing = new ManagedView.Failing("a", "Envelope<Credit>", new UUID(1, 2), 7, "paused", false, true, List.of());
+        failing = new ManagedView.Failing(
+                "a", "Envelope<Credit>", new UUID(1, 2), 7, "paused", false, false, true, List.of());
         stuckMillis = HOUR;
 
         assertThat(only(Kind.EFFECT_FAILING))

@@ -16,6 +16,7 @@ import io.murmuration.machine.internal.HeldWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Supplier;
 
 /** Leads a {@link Scripted} group: each entry passes a dry run and commits at once, and the test answers deliveries. */
@@ -90,6 +91,14 @@ final class ScriptedLeader implements LeaderPort {
     void fail() {
         tasks.notDelivered(running.remove(0).id(), "refused", null, now);
         settle();
+    }
+
+    /** Ends the oldest attempt with a value that is no completion, and returns the id of its effect. */
+    UUID returnInvalidResult() {
+        Attempt attempt = running.remove(0);
+        tasks.notDelivered(attempt.id(), "invalid", new InvalidResult("invalid"), now);
+        settle();
+        return attempt.effect().id();
     }
 
     /** Refuses the entries that wait, and appends later ones again. */

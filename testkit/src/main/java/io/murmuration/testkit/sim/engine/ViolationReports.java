@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.engine;
 
+import io.murmuration.actor.HandlerResults;
 import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.election.OlderPeerCheck.OlderPeer;
@@ -84,6 +85,15 @@ public final class ViolationReports {
 
         public InvalidHandler(String message) {
             super(message);
+        }
+
+        /** Throws if a group would suspend the effect for the value with which its handler has completed. */
+        public static void checkResult(Object effect, @Nullable Object result) {
+            String invalid = HandlerResults.whyInvalid(result);
+            if (invalid != null) {
+                throw new InvalidHandler("The handler of " + effect + " " + invalid
+                        + ", so a group would suspend the effect. " + HandlerResults.REMEDY);
+            }
         }
     }
 }

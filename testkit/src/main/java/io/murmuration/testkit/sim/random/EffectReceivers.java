@@ -190,6 +190,7 @@ final class EffectReceivers {
             throw new CompletionException(new CancellationException());
         }
         Object result = stage.join();
+        InvalidHandler.checkResult(effect, result);
         if (result instanceof Command<?>) {
             // The runner would retry a result that cannot be encoded for ever.
             simulation.group().codec().encode(result);

@@ -284,8 +284,7 @@ public final class Jobs {
         if (mail.key().equals(BROKEN)) {
             return CompletableFuture.failedFuture(new IOException("no such receiver"));
         }
-        return CompletableFuture.completedFuture(
-                mail.value() % 2 == 0 ? new Receipt(mail.key(), mail.value()) : "sent");
+        return CompletableFuture.completedFuture(mail.value() % 2 == 0 ? new Receipt(mail.key(), mail.value()) : null);
     }
 
     /** Has no stack trace, which would cost more than the rest of a step. */

@@ -19,6 +19,7 @@ import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.availability.SteadyRun;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.engine.SimHolds;
+import io.murmuration.testkit.sim.engine.ViolationReports.InvalidHandler;
 import io.murmuration.testkit.sim.feed.SimProjections;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.Redeployment;
@@ -234,11 +235,9 @@ public final class ServiceSimulation {
             try {
                 CompletableFuture<?> stage = NestedStages.flatten(handler.handle(effect, delivery), Runnable::run);
                 if (stage.isDone()) {
-                    receipts.add(
-                            delivery,
-                            engine.now(),
-                            effect,
-                            stage.exceptionally(failed -> null).join());
+                    Object result = stage.exceptionally(failed -> null).join();
+                    engine.checked(() -> InvalidHandler.checkResult(effect, result));
+                    receipts.add(delivery, engine.now(), effect, result);
                     return stage;
                 }
                 stage.cancel(false);

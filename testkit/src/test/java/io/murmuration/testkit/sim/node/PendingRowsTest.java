@@ -3,6 +3,8 @@ package io.murmuration.testkit.sim.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.leader.LeaderPort.InvalidResult;
+import io.murmuration.core.apply.leader.TickSchedule;
 import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc;
@@ -125,6 +127,34 @@ final class PendingRowsTest {
         leader.pass(3_000);
         assertThat(leader.delivered).hasSize(602).doesNotHaveDuplicates();
         assertThat(leader.tasks.wakeAt()).isEqualTo(Deadline.NEVER);
+    }
+
+    @Test
+    void withoutRoomToSuspendMoreEffectsTheLeaderStartsNoneOfTheirType() {
+        LoneLeader leader = leader(folds());
+        List<Object> called = new ArrayList<>();
+        leader.handler = effect -> {
+            called.add(effect);
+            return effect instanceof Mail ? new InvalidResult("invalid") : null;
+        };
+        IntStream.range(0, 100).forEach(n -> leader.ask(null, new Send("e" + n)));
+        leader.pass(3_000);
+
+        assertThat(called).hasSize(32).doesNotHaveDuplicates();
+        assertThat(leader.tasks.failing()).hasSize(32);
+        assertThat(Duration.ofNanos(leader.tasks.wakeAt()))
+                .as("the next step, which is an idle tick and no scan")
+                .isGreaterThanOrEqualTo(Duration.ofMillis(TickSchedule.IDLE_MILLIS));
+        assertThat(leader.warnings).hasSize(32).allMatch(line -> line.startsWith("suspends an effect"));
+
+        leader.ask(null, new Post("other type"));
+        leader.pass(5);
+        assertThat(leader.delivered).containsExactly(new Letter());
+
+        leader.handler = effect -> null;
+        leader.restart(folds().build());
+        leader.pass(3_000);
+        assertThat(leader.delivered).hasSize(101).doesNotHaveDuplicates();
     }
 
     @Test

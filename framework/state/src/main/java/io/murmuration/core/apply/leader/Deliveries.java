@@ -151,6 +151,9 @@ final class Deliveries {
         boolean succeeded;
         boolean resultWaits;
 
+        /** Whether its handler's result was invalid, so that only an operator starts another attempt. */
+        boolean suspended;
+
         /** The listed outcome with which it is being completed. */
         @Nullable
         UUID claim;
@@ -205,6 +208,7 @@ final class Deliveries {
                     attempts,
                     error,
                     resultWaits,
+                    suspended,
                     isRelayed(),
                     other == null ? List.of() : List.of(partition, other));
         }
@@ -258,6 +262,7 @@ final class Deliveries {
         clearWaiting();
         List<Head> waiting = heads.values().stream()
                 .filter(head -> head.receiver == null && !head.succeeded && !running.containsKey(head.attempt))
+                .filter(head -> !head.suspended)
                 .sorted(Comparator.comparing(head -> head.queue))
                 .toList();
         for (Head head : waiting) {
@@ -272,7 +277,7 @@ final class Deliveries {
     /** Returns some of the held effects whose attempt is running, or whose completion is not applied. */
     List<UUID> unsettled() {
         return heads.values().stream()
-                .filter(head -> head.held)
+                .filter(head -> head.held && !head.suspended)
                 .map(head -> head.id)
                 .sorted()
                 .limit(UNSETTLED_MAX)
@@ -319,7 +324,12 @@ final class Deliveries {
             // An operator asks for a retry.
             if (!former.succeeded && !running.containsKey(former.attempt)) {
                 withdraw(former);
-                enqueue(former);
+                former.suspended = false;
+                if (former.held) {
+                    forget(former); // The release finds it again.
+                } else {
+                    enqueue(former);
+                }
             }
             return;
         }
@@ -387,17 +397,21 @@ final class Deliveries {
     private boolean keepsFailing(Head head) {
         head.hasFailed = head.hasFailed || window.admitsFailure(head.destination);
         if (head.hasFailed) {
-            failing.add(head);
-            head.behind = owners.otherBehind(head.queue, head.partition, head.behind);
-            if (head.behind.found() == null) {
-                holdingUp.remove(head);
-            } else {
-                holdingUp.add(head);
-            }
+            showAsFailing(head);
         } else {
             forget(head);
         }
         return head.hasFailed;
+    }
+
+    private void showAsFailing(Head head) {
+        failing.add(head);
+        head.behind = owners.otherBehind(head.queue, head.partition, head.behind);
+        if (head.behind.found() == null) {
+            holdingUp.remove(head);
+        } else {
+            holdingUp.add(head);
+        }
     }
 
     private void enqueue(Head head) {
@@ -723,8 +737,29 @@ final class Deliveries {
             unavailable(head, head.receiver, why, now);
             return;
         }
+        if (cause instanceof LeaderPort.InvalidResult) {
+            suspend(head, error);
+            return;
+        }
         head.performed |= cause instanceof LeaderPort.ResultRefused;
         retryLater(head, error, cause, now);
+    }
+
+    /**
+     * The head stays tracked, even during a hold, because a scan would start it again. It keeps its place in the
+     * window, so a destination that is full of such heads starts no further effects.
+     */
+    private void suspend(Head head, String error) {
+        failures++;
+        head.error = ReplyLimits.truncated(error);
+        head.performed = true;
+        head.suspended = true;
+        if (head.receiver != null) {
+            receivers.answered(head.receiver);
+        }
+        showAsFailing(head);
+        port.warn("suspends an effect until its handler is fixed (" + head.error + ") type=" + head.type + " id="
+                + head.id);
     }
 
     /** The dry run has refused the result of a successful attempt, so its completion is not logged. */

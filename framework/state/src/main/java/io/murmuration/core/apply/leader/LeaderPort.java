@@ -68,8 +68,8 @@ public interface LeaderPort {
      * @param number counts this leader's attempts for the effect, from 1
      * @param fill for a relayed effect, its {@code Relayed#senderFill}
      * @param lastError why the previous attempt has failed, as a clause; empty for the first
-     * @param performed whether an earlier attempt has ended with a {@link ResultRefused}, so that it must not be given
-     *     up
+     * @param performed whether an earlier attempt has ended with a {@link ResultRefused} or an {@link InvalidResult},
+     *     so that it must not be given up
      * @param origin what a command for another shard follows from
      */
     record Attempt(
@@ -100,6 +100,16 @@ public interface LeaderPort {
         /** Has no stack trace. */
         public ResultRefused(String why, @Nullable Throwable cause) {
             super(why, cause, false, false);
+        }
+    }
+
+    /** The handler's value does not show whether it has performed the effect, and a retry would return the same. */
+    final class InvalidResult extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        /** Has no stack trace. */
+        public InvalidResult(String why) {
+            super(why, null, false, false);
         }
     }
 }

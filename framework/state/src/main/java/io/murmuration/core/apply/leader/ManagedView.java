@@ -220,6 +220,7 @@ public record ManagedView(
      * @param key the name of its key, which is the application's text
      * @param error the last failure, as a clause that may contain the application's text
      * @param resultWaits whether its handler has succeeded, and the group cannot take the result yet
+     * @param suspended whether its handler's result was invalid, so that this leader does not retry it by itself
      * @param relayed whether it is a command for another shard
      * @param partitions its partition and another whose effect waits behind it, or empty if none is known
      */
@@ -230,11 +231,12 @@ public record ManagedView(
             int attempts,
             String error,
             boolean resultWaits,
+            boolean suspended,
             boolean relayed,
             List<String> partitions) {
         /** An effect for a handler that holds up no other partition. */
         public Failing(String key, String type, UUID id, int attempts, String error, boolean resultWaits) {
-            this(key, type, id, attempts, error, resultWaits, false, List.of());
+            this(key, type, id, attempts, error, resultWaits, false, false, List.of());
         }
     }
 }
