@@ -475,7 +475,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: murmuration, instance: n1, node: n1, kind: diverged, severity: critical}
             exp_annotations:
-              summary: "1 replicas on n1 differ from other members, and keep serving."
+              summary: "1 replicas on n1 have stopped, because they differ from other members."
               description: "Run murmuration explain on this node, and stop any rollout."
       - {alertname: MurmurationReplicaDiverged, eval_time: 8m, exp_alerts: []}
       - {alertname: MurmurationReplayUnchecked, eval_time: 0m, exp_alerts: []}

@@ -367,7 +367,7 @@ groups:
         expr: max_over_time(murmuration_replicas_with_finding{kind="diverged"}[2m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} replicas on {{ $labels.instance }} differ from other members, and keep serving."
+          summary: "{{ $value }} replicas on {{ $labels.instance }} have stopped, because they differ from other members."
           description: "Run murmuration explain on this node, and stop any rollout."
 
       - alert: MurmurationReplayUnchecked

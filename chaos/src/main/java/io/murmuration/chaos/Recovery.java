@@ -15,8 +15,7 @@ import java.util.stream.Collectors;
 /** Requires a healed group to work again: all nodes vote, follow one leader, and answer a command and a read. */
 final class Recovery {
     /** The log messages and status texts of a replica that has found itself to be wrong. */
-    static final List<String> ALARMS =
-            List.of("has diverged from the majority", "No outcome hash has a majority", "InvariantViolation");
+    static final List<String> ALARMS = List.of("has diverged from", "InvariantViolation");
 
     private static final Duration PROBE = Duration.ofSeconds(5);
 

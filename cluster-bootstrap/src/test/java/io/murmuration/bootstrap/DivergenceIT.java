@@ -51,10 +51,8 @@ final class DivergenceIT {
 
             odd.kill();
             odd.options().start();
-            await("it stops in its replay, or goes on from a snapshot that is wrong")
-                    .atMost(LONG)
-                    .until(() ->
-                            odd.printed().contains("gives other results") || TallyNodes.status(odd, "snapshot") > 0);
+            await().atMost(LONG).until(() -> odd.printed().contains("has not been reseeded since"));
+            assertThat(odd.ask("local").join()).as("after a restart").startsWith("!");
             odd.ask("reseed").join();
             await().atMost(LONG).until(() -> odd.printed().contains("state replaced"));
             assertThat(TallyNodes.awaitEqual(nodes.all())).isEqualTo(right);

@@ -19,7 +19,7 @@ final class VerifyIT {
     private static final String CONSISTENT = "hashed=[n1, n2, n3] differing=[] {}";
 
     @Test
-    void namesTheMemberWhoseFoldCorruptsItsStateAndNoOther() throws Exception {
+    void stopsTheMemberWhoseFoldCorruptsItsStateAndNoOther() throws Exception {
         try (JvmCluster cluster = JvmCluster.create()) {
             TallyNodes nodes = new TallyNodes(cluster, VerifyNode.class);
             cluster.run(() -> {
@@ -39,7 +39,11 @@ final class VerifyIT {
                 JvmNode odd = nodes.get(3);
                 tell(odd, "corrupt");
                 tell(odd, "add");
-                assertThat(verify(nodes.all())).containsOnly("hashed=[n1, n2, n3] differing=[n3] {}");
+                await().atMost(LONG)
+                        .untilAsserted(() -> assertThat(verify(nodes.all()))
+                                .allSatisfy(result -> assertThat(result)
+                                        .startsWith("hashed=[n1, n2] differing=[] {n3=")
+                                        .contains("has diverged from the majority")));
 
                 tell(odd, "reseed");
                 await().atMost(LONG).until(() -> odd.printed().split("state replaced", -1).length > GROUPS.size());

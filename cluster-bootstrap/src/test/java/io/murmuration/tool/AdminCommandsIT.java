@@ -92,8 +92,9 @@ final class AdminCommandsIT {
     private void findsAndReseedsTheMemberThatDiffers(Replica<Long> first) {
         factorOfN3.set(2);
         result(first.ask(new AdminNodes.Add(1), AdminNodes.LONG));
+        nodes.awaitFinding("n3", "DIVERGED");
         String verdict = nodes.run("n2", "verify").exits(1).out();
-        assertThat(verdict).contains("the state of n3 differs");
+        assertThat(verdict).contains("n3: This replica of group sums has diverged from the majority");
 
         factorOfN3.set(1);
         String reseeded = nodes.follow("n3", verdict, "reseed").exits(0).out();

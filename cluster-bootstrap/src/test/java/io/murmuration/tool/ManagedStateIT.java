@@ -79,7 +79,7 @@ final class ManagedStateIT {
         findsNothingWhileASlowHandlerSucceeds(leader, follower);
         showsAFailingEffect(leader, follower, orders);
         countsNoReplay(leader, follower);
-        verifiesTimersAndEffects(List.of(n1, n2, n3));
+        comparesTimersAndEffects(List.of(n1, n2, n3));
     }
 
     private void findsNothingWhileASlowHandlerSucceeds(Replica<Long> leader, Replica<Long> follower) {
@@ -159,29 +159,23 @@ final class ManagedStateIT {
         assertThat(metric("n1", "fold_exceptions_total")).isEqualTo(exceptions);
     }
 
-    private void verifiesTimersAndEffects(List<MurmurationNode> members) {
+    private void comparesTimersAndEffects(List<MurmurationNode> members) {
         Map.of("timer", new Orders.Remind("far", DAY), "effect", new Orders.Notify("bad"))
                 .forEach((name, command) -> {
                     Replica<Long> first = members.get(0).start(new Orders().group(name));
-                    // All three differ, because a majority would stop the other one before it is verified.
-                    for (int member = 1; member <= 2; member++) {
-                        Orders skewed = new Orders();
-                        skewed.skew = member;
-                        members.get(member).start(skewed.group(name));
-                    }
+                    members.get(1).start(new Orders().group(name));
+                    Orders skewed = new Orders();
+                    skewed.skew = 1;
+                    members.get(2).start(skewed.group(name));
                     await(() ->
                             assertThat(result(first.status()).machineVersion()).isEqualTo(2));
                     nodes.run("n1", "verify --group " + name).exits(0);
 
                     result(first.ask(command, LONG));
 
-                    assertThat(nodes.run("n1", "verify --json --group " + name)
-                                    .exits(1)
-                                    .json()
-                                    .path("differing"))
-                            .hasToString("[\"n1\",\"n2\",\"n3\"]");
-                    assertThat(nodes.awaitFinding("n1", "group " + name + " have diverged"))
+                    assertThat(nodes.awaitFinding("n3", "group " + name + " has diverged from the majority"))
                             .contains("DIVERGED");
+                    nodes.run("n1", "verify --group " + name).exits(1);
                 });
     }
 

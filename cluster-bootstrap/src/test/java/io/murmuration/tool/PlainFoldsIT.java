@@ -65,7 +65,7 @@ final class PlainFoldsIT {
     }
 
     @Test
-    void aRollbackRestoresAllShardsAndAReseedWithTheChangedFoldIsReported(@TempDir Path root) throws IOException {
+    void aRollbackRestoresAllShardsAndAReseedWithTheChangedFoldStopsAgain(@TempDir Path root) throws IOException {
         try (AdminNodes nodes = new AdminNodes(root, ALL)) {
             MurmurationNode first = nodes.start("n1");
             ShardedService healthy = first.start(wallets(0));
@@ -96,8 +96,7 @@ final class PlainFoldsIT {
             nodes.run("n3", "explain --wait").exits(0);
             result(healthy.ask(new Refund(keyOf(0)), LONG));
             String diverged = nodes.awaitFinding("n3", "DIVERGED");
-            assertThat(diverged).contains("from that of n1, n2");
-            assertThat(nodes.follow("n3", diverged, "verify").exits(1).out()).contains("the state of n3 differs");
+            assertThat(diverged).contains("has diverged from the majority", "its state hashes to");
         }
     }
 

@@ -77,7 +77,7 @@ public record Finding(
         PROJECTION_LAGGING,
         /** This node's release cannot use the stored data, so its replica does not serve. The data is intact. */
         INCOMPATIBLE_RELEASE,
-        /** This replica's state or results differ from other members', and it keeps serving. */
+        /** This replica has stopped, because its state or results differ from other members'. */
         DIVERGED,
         /** A replay could not be compared in full with the original results, because types have changed. */
         REPLAY_UNCHECKED,
@@ -127,18 +127,17 @@ public record Finding(
          * wait for its end. The others concern the application's timers, effects, upgrades and resources, and the
          * restart may be their remedy.
          *
-         * @return false for {@link #DIVERGED}, {@link #REPLAY_UNCHECKED}, {@link #PROJECTION_FAILING},
-         *     {@link #PROJECTION_LAGGING}, {@link #MEMORY_FULL}, {@link #CPU_STARVED}, {@link #KEYS_FULL},
-         *     {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING}, {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE},
-         *     {@link #UPGRADE_PENDING}, {@link #UPGRADE_FAILED}, {@link #UNREADABLE_VALUES}, {@link #INDEX_INVALID},
-         *     {@link #INDEX_BLOCKED}, {@link #DISK_LOW}, {@link #DISK_FULL}, {@link #HELD}, {@link #UNDECLARED_DATA},
+         * @return false for {@link #REPLAY_UNCHECKED}, {@link #PROJECTION_FAILING}, {@link #PROJECTION_LAGGING},
+         *     {@link #MEMORY_FULL}, {@link #CPU_STARVED}, {@link #KEYS_FULL}, {@link #BACKLOG_FULL},
+         *     {@link #EFFECT_FAILING}, {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE}, {@link #UPGRADE_PENDING},
+         *     {@link #UPGRADE_FAILED}, {@link #UNREADABLE_VALUES}, {@link #INDEX_INVALID}, {@link #INDEX_BLOCKED},
+         *     {@link #DISK_LOW}, {@link #DISK_FULL}, {@link #HELD}, {@link #UNDECLARED_DATA},
          *     {@link #TIMERS_SET_ASIDE}, {@link #TIMERS_TOO_LATE}, {@link #CLOCK_WAS_AHEAD}, {@link #NO_REDUNDANCY},
          *     {@link #EFFECTS_NOT_REPEATED} and {@link #MEMBER_TOO_SLOW}, which accompanies {@link #MEMBER_BEHIND}
          */
         public boolean affectsReplication() {
             return switch (this) {
-                case DIVERGED,
-                        REPLAY_UNCHECKED,
+                case REPLAY_UNCHECKED,
                         PROJECTION_FAILING,
                         PROJECTION_LAGGING,
                         KEYS_FULL,

@@ -52,7 +52,8 @@ public interface ReplicaAdmin extends GroupAdmin {
 
     /**
      * Compares the whole state of all voters and learners at one log index: the application's state, the sessions, the
-     * log time and the configuration. Each member hashes its state in the background. Nothing is written to the log.
+     * log time and the configuration. Each member hashes its state in the background. Nothing is written to the log. A
+     * member that turns out to have diverged stops until it is {@linkplain #reseed reseeded}.
      *
      * @param timeout how long to wait for the members' hashes; must be positive
      * @return the hashes, and a reason for each member that sent none. Fails with {@link NotAppliedException.Closed} if
@@ -63,7 +64,7 @@ public interface ReplicaAdmin extends GroupAdmin {
 
     /**
      * Replaces this node's state with another member's. The replica keeps its log, its vote and its membership. Use
-     * this for a replica that has stopped because its state diverged from the majority, after fixing the cause.
+     * this for a replica that has stopped because its state has diverged, after fixing the cause.
      *
      * <p>Until the new state is installed, this node serves no reads and its own snapshots stay on disk. If the process
      * exits before then, call this method again.

@@ -219,50 +219,6 @@ final class ChangedFoldIT {
         }
     }
 
-    @Test
-    @Tag("slow")
-    void aNondeterministicFoldIsRepairedOneNodeAtATime() {
-        Group<Book> fixed = book("book", 1, () -> 0);
-        List<Replica<Book>> replicas = new ArrayList<>();
-        try (LocalCluster cluster = new LocalCluster(folder, 3)) {
-            for (int n = 1; n <= 3; n++) {
-                replicas.add(cluster.start(n, "heap").start(book("book", 1, System::nanoTime)));
-            }
-            join(replicas.get(0).ask(new Credit("", 1), LONG));
-            // A reseed must not take these snapshots, because the entries after them would raise the alarm again.
-            replicas.forEach(each -> join(each.admin().snapshot(LONG)));
-            for (int n = 1; n <= 3; n++) {
-                Replica<Book> other = replicas.get(n % 3);
-                join(other.ask(new Credit("", 1), LONG));
-                join(replicas.get(n - 1).read(Book::balances));
-                cluster.stop(n);
-                Replica<Book> restarted = cluster.start(n, "heap").start(fixed);
-                replicas.set(n - 1, restarted);
-                alarmOf(restarted);
-                join(restarted.ask(new Credit("", 1), LONG));
-                reseed(restarted);
-            }
-            // The third has copied one of the others, so at most one differs.
-            for (String node : join(replicas.get(2).admin().verify(LONG)).differing()) {
-                reseed(replicas.get(Integer.parseInt(node.substring(1)) - 1));
-            }
-            await().atMost(LONG)
-                    .ignoreExceptions()
-                    .untilAsserted(() -> assertThat(replicas.stream()
-                                    .map(each -> join(each.read(Book::balances)))
-                                    .distinct())
-                            .hasSize(1));
-        }
-    }
-
-    private static void reseed(Replica<Book> replica) {
-        replica.admin().reseed();
-        await().atMost(LONG)
-                .ignoreExceptions()
-                .until(() -> join(replica.readIndexed(book -> true, Duration.ofSeconds(2)))
-                        .value());
-    }
-
     /** Credits a small and a large plain state, and waits to be killed. */
     static final class Victim {
         public static void main(String[] arguments) {

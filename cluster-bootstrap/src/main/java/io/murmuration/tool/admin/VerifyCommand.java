@@ -96,7 +96,8 @@ public final class VerifyCommand extends ServiceCommand {
         } else if (differing.isEmpty()) {
             return "not verified, because not all members answered.";
         } else if (differing.size() == result.hashes().size()) {
-            return "the states of " + names(differing) + " differ, and none has a majority.";
+            return "the states of " + names(differing) + " differ, and none has a majority. Run \"murmuration explain"
+                    + " --group " + group + "\" on each node, and follow the remedy of those that have stopped.";
         }
         return "the state of " + names(differing) + " differs from the majority's. Fix the cause, then run"
                 + " \"murmuration reseed --group " + group

@@ -159,6 +159,9 @@ final class Json {
             line.put("type", "results").put("firstIndex", noted.first()).put("index", noted.last());
         } else if (record instanceof StoreRecord.StateNoted noted) {
             line.put("type", "state").put("index", noted.index());
+            if (noted.isOfDivergence()) {
+                line.put("divergedAt", noted.hash());
+            }
         } else if (record instanceof StoreRecord.LineageNoted noted) {
             line.put("type", "lineage").put("terms", noted.lineage().epochs().size());
         } else if (record instanceof StoreRecord.PinNoted pin) {

@@ -68,6 +68,9 @@ final class TextFormat {
             return "results  digests of " + noted.first() + " to " + noted.last();
         }
         if (record instanceof StoreRecord.StateNoted noted) {
+            if (noted.isOfDivergence()) {
+                return "state  " + (noted.hash() == 0 ? "no longer diverged" : "diverged at " + noted.hash());
+            }
             return "state  hash at " + noted.index();
         }
         if (record instanceof StoreRecord.LineageNoted noted) {

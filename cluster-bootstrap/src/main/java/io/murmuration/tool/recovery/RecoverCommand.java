@@ -233,6 +233,8 @@ public final class RecoverCommand implements Callable<Integer> {
                     "This group has already been recovered from another member, as " + superseded.successor() + ".");
         } else if (survivor.journal().metadata().halt() != null) {
             warnings.add("This replica has halted, so other members may hold a different history.");
+        } else if (survivor.journal().metadata().results().divergedAt() > 0) {
+            warnings.add("This replica has stopped because it had diverged, so its state may be wrong.");
         }
         return warnings;
     }

@@ -37,6 +37,8 @@ record ReplicaSummary(
                     + String.join(", ", superseded.members().votingNodes()) + ".";
         } else if (halt != null) {
             obstacle = "It has halted, so other members may hold a different history.";
+        } else if (survivor.journal().metadata().results().divergedAt() > 0) {
+            obstacle = "It has stopped because it had diverged from the other members.";
         }
         return new ReplicaSummary(
                 survivor.name().group(),

@@ -134,7 +134,9 @@ final class StoppedClustersIT {
                 .untilAsserted(() -> assertThat(replicas.stream()
                                 .flatMap(replica -> join(replica.explain()).findings().stream())
                                 .map(Object::toString))
-                        .anyMatch(finding -> finding.contains("n3 differs") && finding.contains("reseed")));
+                        // If n3 has led the comparison, it has stopped and reports the difference itself.
+                        .anyMatch(
+                                finding -> finding.matches("(?s).*(n3 differs|diverged from the majority).*reseed.*")));
 
         assertThatThrownBy(() -> join(replicas.getFirst().ask(new Diary.Write("refused"), Duration.ofSeconds(1))))
                 .hasCauseInstanceOf(NotAppliedException.class);

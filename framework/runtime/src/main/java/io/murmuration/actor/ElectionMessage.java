@@ -57,6 +57,9 @@ public sealed interface ElectionMessage
     /** A step of a leadership transfer, from Log. */
     record TransferStep(long term, HandOverStep step) implements Local {}
 
+    /** From a Machine whose hash differs from others. Answered with {@link MachineMessage.LastLeader}. */
+    record AskLeader() implements Local {}
+
     /** The replica is shutting down: transfer leadership if it leads, and stop campaigning. */
     record Retire() implements Local {}
 

@@ -52,6 +52,9 @@ public sealed interface MachineMessage
      */
     record Restore(Image<?> image) implements Local {}
 
+    /** Answers {@link ElectionMessage.AskLeader}; null if this run of the replica has known no leader. */
+    record LastLeader(@Nullable String node) implements Local {}
+
     /** From Machine to itself: fold the next slice of committed entries. Health probes are answered between slices. */
     record Slice() implements Local {}
 

@@ -86,11 +86,10 @@ public sealed interface StatusPart {
      * What the checks of the folds have found.
      *
      * @param suspended whether nothing is applied because of another replica's replay mismatch
-     * @param diverged how this replica differs from the other members, or empty
      * @param unchecked what the replay check has skipped since the last snapshot, or empty
      */
-    record Folds(boolean suspended, String diverged, String unchecked) {
-        public static final Folds FINE = new Folds(false, "", "");
+    record Folds(boolean suspended, String unchecked) {
+        public static final Folds FINE = new Folds(false, "");
     }
 
     /**

@@ -6,7 +6,7 @@ public enum StopReason {
     /** It starts again at once: reseeded, halted or with other settings. */
     RESTART,
     FAILURE,
-    /** Its state differs from the majority's. It stays down until it is reseeded. */
+    /** Its state differs from its group's. It stays down until it is reseeded. */
     DIVERGENCE,
     DELETION
 }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface MachineRpc extends Rpc {
     /**
      * Reports the chained hash of the outcomes from the start of the current hash epoch up to an index. It is equal on
-     * all nodes of the same shape, unless one of them has diverged. It also reports the hash of a plain state at an
-     * index, under the fingerprint of that state's types.
+     * all nodes of the same shape, unless one of them has diverged. It also reports the hash of a state at an index,
+     * under a fingerprint of that state's types.
      *
      * @param shape the fingerprint of the sender's reply encoding ({@link Codec#replyShape}); hashes of different
      *     shapes are not comparable

@@ -45,6 +45,7 @@ public final class Replay {
     private @Nullable RestorePoint restored;
     private final List<StoreRecord.ResultsNoted> results = new ArrayList<>();
     private final Map<Long, StoreRecord.StateNoted> statesByShape = new TreeMap<>();
+    private long divergedAt;
 
     /** Creates a replay that keeps all entries. */
     public Replay() {
@@ -90,6 +91,7 @@ public final class Replay {
         } else if (record instanceof SnapshotInstalled installed) {
             rebase(installed.base());
             keep(installed.kept());
+            divergedAt = 0;
         } else if (record instanceof StoreRecord.CommitNoted noted) {
             commit = Math.max(commit, noted.index());
             if (keptBytes < Long.MAX_VALUE) {
@@ -97,6 +99,8 @@ public final class Replay {
             }
         } else if (record instanceof StoreRecord.ResultsNoted noted) {
             results.add(noted);
+        } else if (record instanceof StoreRecord.StateNoted noted && noted.isOfDivergence()) {
+            divergedAt = noted.hash();
         } else if (record instanceof StoreRecord.StateNoted noted) {
             statesByShape.put(noted.shape(), noted);
         } else if (record instanceof StoreRecord.LineageNoted noted) {
@@ -140,7 +144,8 @@ public final class Replay {
                 results.stream().filter(range -> range.last() > base.index()).toList(),
                 statesByShape.values().stream()
                         .filter(state -> state.index() > base.index())
-                        .toList());
+                        .toList(),
+                divergedAt);
         ReplicaMetadata metadata = new ReplicaMetadata(commit, lineage, halt, erased, restored, noted, pin);
         return new Recovered(
                 incarnation,
@@ -171,6 +176,7 @@ public final class Replay {
         restored = null;
         results.clear();
         statesByShape.clear();
+        divergedAt = 0;
     }
 
     /** Replaces the log from the first of these entries on. This is how the journal records a truncation. */

@@ -91,6 +91,13 @@ public record StartingPoint(Recovered recovered, State state, List<StoreRecord> 
         return new StartingPoint(based.recovered(), State.LOST, based.records());
     }
 
+    /** {@return this starting point with a further record to make durable first} */
+    public StartingPoint with(StoreRecord record) {
+        List<StoreRecord> all = new ArrayList<>(records);
+        all.add(record);
+        return new StartingPoint(recovered, state, all);
+    }
+
     private static boolean covers(Recovered journal, EntryId last) {
         long position = last.index() - journal.evicted().lastOr(journal.base()).index() - 1;
         if (position < 0) {

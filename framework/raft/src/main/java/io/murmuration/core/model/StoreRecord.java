@@ -134,6 +134,24 @@ public sealed interface StoreRecord {
      * @param parts what those types consist of; empty below {@link FeatureLevel#LOGGED_RESULTS}
      */
     record StateNoted(long index, long shape, long hash, List<Long> parts) implements StoreRecord {
+        /** No state has this shape. */
+        private static final long DIVERGENCE = 0x6469766572676564L;
+
+        /**
+         * Records that the state differs from the group's, until the next such record or {@link SnapshotInstalled}. The
+         * record's own index is 0, so releases before 0.7.0 ignore it like any hash that a snapshot covers.
+         *
+         * @param applied the last index that the replica has applied, or 0 if its state is replaced or accepted
+         */
+        public static StateNoted ofDivergence(long applied) {
+            return new StateNoted(0, DIVERGENCE, applied);
+        }
+
+        /** Whether this is a record of {@link #ofDivergence}, whose hash is the argument. */
+        public boolean isOfDivergence() {
+            return index == 0 && shape == DIVERGENCE;
+        }
+
         /** Creates a hash that does not describe its types. */
         public StateNoted(long index, long shape, long hash) {
             this(index, shape, hash, List.of());

@@ -57,6 +57,10 @@ public final class ElectionDriver implements Effect.Port {
     private final LostTime lost;
     private final long timeout;
     private final StartPhase startPhase;
+
+    /** Outlasts its term, because a leader steps down when the members that differ from it have stopped. */
+    private @Nullable String lastLeader;
+
     /** When each node last sent a message, for the status only. At most {@link #SENDERS_MAX}. */
     private final Map<String, Long> heardAt = new HashMap<>();
 
@@ -198,6 +202,9 @@ public final class ElectionDriver implements Effect.Port {
         } else if (message instanceof ReplyPath m) {
             replies.update(m);
             return List.of();
+        } else if (message instanceof ElectionMessage.AskLeader) {
+            host.toMachine(new MachineMessage.LastLeader(lastLeader));
+            return List.of();
         } else if (message instanceof ElectionMessage.Retire) {
             return core.retire(now);
         } else if (message instanceof ElectionMessage.Silent m) {
@@ -290,6 +297,7 @@ public final class ElectionDriver implements Effect.Port {
         host.toGateway(new GatewayMessage.LeaderIs(term, leader));
         host.toGroup(new GroupMessage.LeaderKnown(leader != null));
         if (leader != null) {
+            lastLeader = leader;
             startPhase.running(host.nanos());
         }
         Logger log = host.log();

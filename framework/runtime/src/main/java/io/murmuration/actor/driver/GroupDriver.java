@@ -98,6 +98,7 @@ public final class GroupDriver implements Bootstrap.Port {
     private Recovered journal;
     private Members members = Members.NONE;
     private long writes;
+    private int notesInFlight;
     private boolean ticking;
     private boolean running;
     private boolean hasLeader;
@@ -282,6 +283,10 @@ public final class GroupDriver implements Bootstrap.Port {
     }
 
     private void written() {
+        if (notesInFlight > 0) {
+            notesInFlight--;
+            return;
+        }
         Runnable next = afterWrite;
         afterWrite = null;
         if (next != null) {
@@ -354,6 +359,12 @@ public final class GroupDriver implements Bootstrap.Port {
                     .filter(node -> !node.equals(core.self().node()))
                     .forEach(node -> send(node, new FoundingRpc.Deleted(id, index)));
         }
+    }
+
+    /** Writes a record of a running replica. The store completes it even after a stop, and nothing waits for that. */
+    void note(StoreRecord record) {
+        notesInFlight++;
+        write(List.of(record));
     }
 
     private void perform(List<Bootstrap.Effect> effects) {

@@ -3,10 +3,10 @@ package io.murmuration.actor.driver;
 import io.murmuration.core.apply.ComparisonPoints;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.Machine;
-import io.murmuration.core.apply.StateDifferences;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Deadline;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -24,8 +24,6 @@ final class HashExchange {
     private final ReplicaId replica;
     private final Machine<?> core;
     private final ReplicaHost host;
-    private final long stateShape;
-    private final StateDifferences differences = new StateDifferences();
 
     /** The members that have been sent the hashes of the last fold a second time. */
     private final Set<Peer> answered = new HashSet<>();
@@ -35,13 +33,11 @@ final class HashExchange {
     private long wantedIndex;
     private long sentIndex;
     private @Nullable OutcomeHash state;
-    private boolean warned;
 
-    HashExchange(ReplicaId replica, Machine<?> core, ReplicaHost host, long stateShape) {
+    HashExchange(ReplicaId replica, Machine<?> core, ReplicaHost host) {
         this.replica = replica;
         this.core = core;
         this.host = host;
-        this.stateShape = stateShape;
     }
 
     /** Called after each slice. */
@@ -62,38 +58,34 @@ final class HashExchange {
             return List.of();
         }
         idleAt = Deadline.NEVER;
-        compareState();
+        wantState();
         return core.compareLastFold();
     }
 
-    /** Sends the hash of the current state, as soon as there is one. */
-    void compareState() {
+    /** The hash of the current state is to be compared, as soon as there is one. */
+    void wantState() {
         wantedIndex = foldIndex;
-        sendIfWanted();
     }
 
     /** The state after the fold at an index has been hashed. */
     void hashed(long index, long hash) {
-        state = new OutcomeHash(index, stateShape, hash);
-        sendIfWanted();
+        state = new OutcomeHash(index, core.divergence().stateShape(), hash);
     }
 
-    private void sendIfWanted() {
+    /** Compares the hash of the state, if it is wanted and has not been sent. Called after each message. */
+    List<Effect> compareState() {
         OutcomeHash own = state;
-        if (own != null && own.index() == wantedIndex && wantedIndex > sentIndex) {
-            sentIndex = wantedIndex;
-            replica.sendToMachines(host, core.members(), own);
-            differences.own(own);
-            warnOnce();
+        if (own == null || own.index() != wantedIndex || wantedIndex <= sentIndex) {
+            return List.of();
         }
+        sentIndex = wantedIndex;
+        List<Effect> effects = new ArrayList<>(2);
+        core.divergence().compareState(own, effects);
+        return List.copyOf(effects);
     }
 
     /** A member that was down has missed the hashes of an idle group, so it gets them if its own differ. */
     void reported(Peer from, OutcomeHash hash) {
-        if (hash.shape() == stateShape) {
-            differences.reported(from, hash, core.members());
-            warnOnce();
-        }
         List<OutcomeHash> own = Stream.of(core.points().foldHash(), state)
                 .filter(Objects::nonNull)
                 .toList();
@@ -111,21 +103,5 @@ final class HashExchange {
         idleAt = Deadline.NEVER;
         wantedIndex = 0;
         state = null;
-        differences.restored();
-    }
-
-    private void warnOnce() {
-        String sentence = differences.sentence(replica.group(), core.members());
-        if (!warned && !sentence.isEmpty()) {
-            host.log().warn("[{} machine] {}", replica.label(), sentence);
-        }
-        warned = !sentence.isEmpty();
-    }
-
-    /** How this replica differs from the other members, or empty. */
-    String sentence() {
-        return core.disagreement().isEmpty()
-                ? differences.sentence(replica.group(), core.members())
-                : core.disagreement();
     }
 }

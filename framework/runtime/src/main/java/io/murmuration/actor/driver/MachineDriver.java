@@ -13,6 +13,7 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.disk.DiskSpace;
 import io.murmuration.actor.memory.EvictionShares;
 import io.murmuration.actor.table.TableEngine;
+import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.HashJob;
@@ -70,6 +71,7 @@ public final class MachineDriver implements Port {
     private final @Nullable ResultTracker results;
     private final @Nullable StateHashSchedule stateHashes;
     private final HashExchange exchange;
+    private final TieBreaker ties;
     private final ShrinkWatch shrinkage = new ShrinkWatch();
     private final GrowthWatch growth;
     private DiskSpace.@Nullable Claim files;
@@ -120,7 +122,8 @@ public final class MachineDriver implements Port {
         this.growth = new GrowthWatch(host);
         this.wake = () -> host.toMachine(new MachineMessage.Wake());
         this.results = core.appliedState().results();
-        this.exchange = new HashExchange(replica, core, host, results == null ? 0 : results.sharedShape());
+        this.exchange = new HashExchange(replica, core, host);
+        this.ties = new TieBreaker(core, host);
         this.stateHashes = results == null
                 ? null
                 : new StateHashSchedule(core, results, exchange, host, budget, background, () -> stopped);
@@ -227,14 +230,21 @@ public final class MachineDriver implements Port {
             perform(core.snapshotNow());
         }
         timer.ensure(shrinkage.wakeAt());
+        compareHashes(message instanceof MachineMessage.Wake);
+    }
+
+    private void compareHashes(boolean woken) {
         if (stateHashes != null) {
-            if (message instanceof MachineMessage.Wake) {
+            if (woken) {
                 stateHashes.wake();
                 perform(exchange.wake());
             }
+            perform(exchange.compareState());
             timer.ensure(stateHashes.wakeAt());
             timer.ensure(exchange.wakeAt());
         }
+        perform(ties.step(stateHashes == null ? 0 : stateHashes.pauseNanos()));
+        timer.ensure(ties.wakeAt());
     }
 
     private List<Effect> timed(Supplier<List<Effect>> folds) {
@@ -268,7 +278,7 @@ public final class MachineDriver implements Port {
                 unreadable,
                 memory.view(),
                 feedView(),
-                new StatusPart.Folds(core.isSuspended(), exchange.sentence(), results == null ? "" : results.skipped()),
+                new StatusPart.Folds(core.isSuspended(), results == null ? "" : results.skipped()),
                 diskStatus());
     }
 
@@ -369,6 +379,8 @@ public final class MachineDriver implements Port {
             return effects;
         } else if (message instanceof MachineMessage.Hashed m) {
             return core.hashed(m.result());
+        } else if (message instanceof MachineMessage.LastLeader m) {
+            return ties.leaderIs(m.node());
         } else if (message instanceof MachineMessage.Scanned m) {
             scan.scanned(m);
         } else if (message instanceof MachineMessage.Undecodable m) {
@@ -569,6 +581,8 @@ public final class MachineDriver implements Port {
     public void stop(RuntimeException cause) {
         if (cause instanceof FoldFailed failure) {
             scan.foldFailed(failure);
+        } else if (cause instanceof Diverged diverged) {
+            diverged.extendTo(core.applied().index());
         }
         throw cause;
     }

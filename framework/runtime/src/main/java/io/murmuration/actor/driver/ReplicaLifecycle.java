@@ -15,12 +15,16 @@ import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.bootstrap.Bootstrap;
+import io.murmuration.core.bootstrap.HaltedReplica;
 import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.ReplicaMetadata;
 import io.murmuration.core.model.StartingPoint;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.storage.NotedResults;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.model.time.Deadline;
@@ -143,6 +147,7 @@ public final class ReplicaLifecycle {
 
         Members members = Members.NONE;
         boolean diverged;
+        boolean replacesDivergedState;
         boolean finishesErase;
         boolean restartsAtOnce;
         boolean staysDown;
@@ -286,6 +291,32 @@ public final class ReplicaLifecycle {
 
     /** The journal and the newest snapshot are known, so the driver can start the replica or halt it. */
     public void startFrom(StartingPoint point) {
+        ReplicaMetadata metadata = point.recovered().metadata();
+        long divergedAt = metadata.results().divergedAt();
+        if (divergedAt == 0 || reseeds || metadata.halt() != null || pendingHalt != null) {
+            run().replacesDivergedState = divergedAt > 0;
+            startDriver(point);
+        } else if (host.settings().driver().keptHistories().contains(keepToken(divergedAt))) {
+            actors().logOnce("This replica has diverged, but runs on its own state (" + keep(divergedAt) + ").", true);
+            startDriver(point.with(StoreRecord.StateNoted.ofDivergence(0)));
+        } else {
+            actors().halted();
+            Diverged diverged = Diverged.beforeRestart(group(), divergedAt);
+            fail(String.valueOf(diverged.getMessage()), diverged);
+        }
+    }
+
+    private String keepToken(long divergedAt) {
+        Recovered journal = Objects.requireNonNull(run().driver).journal();
+        Peer self = new Peer(host.settings().node(), Objects.requireNonNull(journal.incarnation()));
+        return HaltedReplica.token(self, Objects.requireNonNull(journal.group()), "diverged at " + divergedAt);
+    }
+
+    private String keep(long divergedAt) {
+        return "murmuration.keep-history = " + keepToken(divergedAt);
+    }
+
+    private void startDriver(StartingPoint point) {
         String previous = suspendedBy;
         suspendedBy = suspender();
         if (previous != null && suspendedBy == null) {
@@ -386,6 +417,9 @@ public final class ReplicaLifecycle {
         } else if (message instanceof SnapshotsMessage.Replaced) {
             reseeds = false;
             host.mismatches().remove(group());
+            if (run().replacesDivergedState) {
+                driver.note(StoreRecord.StateNoted.ofDivergence(0));
+            }
         } else if (message instanceof GroupMessage.TableReplaced replaced) {
             corruption = null;
             mayResume = false;
@@ -515,6 +549,10 @@ public final class ReplicaLifecycle {
 
     /** Stops the replica after a failure, unless it is stopping or has stopped. */
     public void fail(String what, @Nullable Throwable cause) {
+        GroupDriver driver = driver();
+        if (cause instanceof Diverged diverged && diverged.isLasting() && driver != null && actors().running()) {
+            driver.note(StoreRecord.StateNoted.ofDivergence(diverged.index()));
+        }
         if (phase == Phase.LEAVING) {
             finish();
         } else if (phase == Phase.RECOVERING || phase == Phase.ACTIVE) {
@@ -523,6 +561,9 @@ public final class ReplicaLifecycle {
             if (cause instanceof TableFailed table && table.kind() == TableFailed.Kind.CORRUPT) {
                 corruption = table;
                 reason += setStateAside();
+            } else if (cause instanceof Diverged diverged && diverged.isLasting()) {
+                reason += " If all other members have stopped or wait for a state, restart this node with "
+                        + keep(diverged.index()) + " to keep this one.";
             }
             report("replica stops", reason, cause);
             run().staysDown = staysDown != null;
@@ -759,8 +800,9 @@ public final class ReplicaLifecycle {
      * again.
      */
     public long seedIndex(Recovered journal) {
+        NotedResults results = journal.metadata().results();
         return reseeds
-                ? Math.max(unfoldable, journal.metadata().results().last())
+                ? Math.max(unfoldable, Math.max(results.last(), results.divergedAt()))
                 : Math.max(unfoldable, run().undecodableAt);
     }
 

@@ -53,9 +53,11 @@ final class RestartPolicy {
                 // It restarts as a halted replica, which reports the fork.
                 return null;
             }
-            if (cause instanceof Diverged) {
+            if (cause instanceof Diverged diverged) {
                 // The exception names the remedy. A restart is not safe, because the snapshot may have diverged too.
-                return DOWN.strip();
+                return diverged.isLasting()
+                        ? "Until then this replica keeps its data and stays down, also after a restart."
+                        : DOWN.strip();
             }
             if (cause instanceof InvariantViolation) {
                 return "This replica's data contradicts itself, because of undetected corruption or a bug."

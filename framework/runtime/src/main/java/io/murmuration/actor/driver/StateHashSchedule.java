@@ -76,6 +76,11 @@ final class StateHashSchedule {
         return dueAt;
     }
 
+    /** The current pause between two hashes. */
+    long pauseNanos() {
+        return pauseNanos;
+    }
+
     void wake() {
         if (Deadline.due(dueAt, host.nanos())) {
             hash();
@@ -87,7 +92,7 @@ final class StateHashSchedule {
         if (core.points().periodMillis() > pauseNanos / 1_000_000
                 && !running
                 && results.hasStateAfter(attemptedIndex)) {
-            exchange.compareState();
+            exchange.wantState();
             hash();
         }
     }
@@ -98,7 +103,8 @@ final class StateHashSchedule {
         long index = core.applied().index();
         Object state = core.state();
         attemptedIndex = index;
-        attemptedFold = core.points().foldIndex();
+        boolean comparable = !core.appliedState().mayHaveOldForm() && !results.isOverridden();
+        attemptedFold = comparable ? core.points().foldIndex() : 0;
         StateNoted hash = large ? null : results.hashState(index, state, after(startedAt + BLOCKING_NANOS_MAX));
         if (hash != null) {
             ended(hash);

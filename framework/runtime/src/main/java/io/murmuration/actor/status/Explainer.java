@@ -10,6 +10,7 @@ import io.murmuration.Finding.Kind;
 import io.murmuration.ReplicaRole;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StatusReplies;
+import io.murmuration.actor.StopReason;
 import io.murmuration.actor.TableView;
 import io.murmuration.actor.memory.MemoryView;
 import io.murmuration.core.apply.schema.SchemaFinding;
@@ -84,7 +85,9 @@ public final class Explainer {
         StatusReplies.Down down = replies.down();
         if (down != null) {
             boolean explained = replies.incompatible().endsWith(Remedy.named(down.why(), replies.group()));
-            own(kindOf(down.role()), explained ? "This replica has stopped, and keeps its data." : down.why());
+            own(
+                    down.stop() == StopReason.DIVERGENCE && !explained ? Kind.DIVERGED : kindOf(down.role()),
+                    explained ? "This replica has stopped, and keeps its data." : down.why());
             return;
         }
         String silent = replies.silent();
@@ -238,9 +241,6 @@ public final class Explainer {
     private void folds() {
         StatusPart.OfMachine machine = replies.machine();
         StatusPart.Folds folds = machine == null ? StatusPart.Folds.FINE : machine.folds();
-        if (!folds.diverged().isEmpty()) {
-            own(Kind.DIVERGED, folds.diverged());
-        }
         if (!folds.unchecked().isEmpty()) {
             own(Kind.REPLAY_UNCHECKED, folds.unchecked());
         }

@@ -25,8 +25,15 @@ public record NodeReport(
         Map<String, List<String>> reaches,
         Set<String> diskFull) {
     /** The kinds of finding which say that the node they are about has not stored and applied the log. */
-    private static final Set<String> BEHIND =
-            Set.of("REPLICA_DOWN", "NOT_A_MEMBER", "STALLED", "NOT_APPLIED", "MEMBER_BEHIND", "FORKED", "OTHER_GROUP");
+    private static final Set<String> BEHIND = Set.of(
+            "REPLICA_DOWN",
+            "DIVERGED",
+            "NOT_A_MEMBER",
+            "STALLED",
+            "NOT_APPLIED",
+            "MEMBER_BEHIND",
+            "FORKED",
+            "OTHER_GROUP");
 
     /**
      * One replica's view of its group.

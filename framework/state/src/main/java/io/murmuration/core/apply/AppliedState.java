@@ -24,6 +24,7 @@ import io.murmuration.machine.internal.EntityState;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.PendingUpgrade;
+import io.murmuration.machine.spi.StateWrapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -69,6 +70,7 @@ public final class AppliedState<S> {
     private Consumer<Change> received = change -> {};
     private long replaysUntil;
     private boolean acceptsAnySchema;
+    private boolean mayHaveOldForm;
 
     /** The initial state, at index 0. */
     public AppliedState(Blueprint<S> blueprint, Members base, S initial) {
@@ -310,6 +312,9 @@ public final class AppliedState<S> {
             store.replace(image.feed() != null ? image.feed() : RowTable.empty(blueprint.codec()));
         }
         replaceState(RowTable.encoding(image.state(), blueprint.codec()));
+        mayHaveOldForm = schema == null
+                && contentOf(state).getClass()
+                        != contentOf(blueprint.machine().initial()).getClass();
         applied = image.last();
         kept.take(applied);
         samples.clear();
@@ -368,13 +373,26 @@ public final class AppliedState<S> {
     }
 
     /** Replaces the application's state, and the entity store with any that it wraps. */
-    @SuppressWarnings("unchecked") // it is a state of this group
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // it is a state of this group, and may be the same one
     public void replaceState(Object next) {
+        mayHaveOldForm = mayHaveOldForm && contentOf(next) == contentOf(state);
         state = (S) next;
         wrapped = RowTable.of(next);
         if (wrapped != null) {
             store.replace(wrapped);
         }
+    }
+
+    private static Object contentOf(Object state) {
+        return state instanceof StateWrapper<?> wrapper ? contentOf(wrapper.content()) : state;
+    }
+
+    /**
+     * Whether a plain state is still that of a snapshot, and has another class than the initial state. A release that
+     * restructures the state converts it in a fold, so other members may hold the same data in the new class.
+     */
+    public boolean mayHaveOldForm() {
+        return mayHaveOldForm;
     }
 
     /** The current version of the entity store, or null for a plain state without a feed. */

@@ -4,27 +4,28 @@ import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
-import io.murmuration.core.model.text.Remedy;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects whether this replica has diverged from its group. Each member sends the hash of its outcomes to all others at
- * the same indices. Each replica, including the leader, checks only itself, and stops if its hash differs from that of
- * a majority of the voters. If no hash has a majority, no replica stops. Hashes are chained, so the next report in the
- * same epoch covers a lost one. Not thread-safe.
+ * Compares one kind of hash, which each member sends to all others at the same indices. Of the members that differ,
+ * only those with the hash of the most voters may continue. Each replica, including the leader, judges only itself. It
+ * does so at once if a hash has a majority. Otherwise the index is a {@link Dispute}, until a majority agrees there or
+ * later, or until {@link #breakTie}. Not thread-safe.
  *
- * <p>Only hashes of the same reply shape are compared. While application versions are mixed, the majority is still
- * counted over all voters, so a replica whose shape no majority shares is never stopped.
+ * <p>It receives only hashes that are comparable with its own. While application versions are mixed, the majority is
+ * still counted over all voters.
  *
- * <p>Bounds: {@link #OWN_MAX} applied indices, {@link #AHEAD_MAX} indices that are not applied yet, and
- * {@link #REPORTS_MAX} reports for each.
+ * <p>Bounds: {@link #OWN_MAX} applied indices and a disputed one, {@link #AHEAD_MAX} indices that are not applied yet,
+ * and {@link #REPORTS_MAX} reports for each.
  */
 final class DivergenceDetector {
     /** The number of this replica's hashes that are kept. Reports for earlier indices are ignored. */
@@ -36,33 +37,57 @@ final class DivergenceDetector {
 
     private final String group;
     private final Peer self;
-    private final long shape;
-    private final long shapeWithActions;
+    private final Dispute.Subject subject;
     private final long epochEntries;
+    private final Consumer<Peer> overruled;
     private final NavigableMap<Long, Round> rounds = new TreeMap<>();
     private long reached;
     private long origin;
     private long agreed;
     private boolean anyAgreed;
-    private String warning = "";
+    private @Nullable Dispute dispute;
 
     /** The hashes reported for one index. */
     private static final class Round {
         final Map<Peer, Long> values = new TreeMap<>();
-        /** The configuration at that index; null until this replica has applied it. */
-        @Nullable
-        Members members;
+        /** The configuration at that index; {@link Members#NONE} until this replica has a hash there. */
+        Members members = Members.NONE;
 
+        boolean hasOwn;
         long own;
         boolean settled;
+
+        /** A state can be verified again at the same index, and may have been corrupted or replaced in between. */
+        void put(Peer member, long value) {
+            Long before = values.put(member, value);
+            settled &= before == null || before == value;
+        }
+
+        boolean isDisputed() {
+            return !settled
+                    && values.entrySet().stream()
+                            .anyMatch(each -> each.getValue() != own && members.votes(each.getKey()));
+        }
+
+        boolean isComplete() {
+            return members.everyone().filter(members::votes).allMatch(values::containsKey);
+        }
+
+        /** In the order of their names. */
+        List<Peer> votersWith(long value) {
+            return values.keySet().stream()
+                    .filter(peer -> members.votes(peer) && Objects.equals(values.get(peer), value))
+                    .toList();
+        }
     }
 
-    DivergenceDetector(Blueprint<?> blueprint) {
+    /** {@code overruled} receives each member that must stop because this replica's hash has prevailed. */
+    DivergenceDetector(Blueprint<?> blueprint, Dispute.Subject subject, Consumer<Peer> overruled) {
         this.group = blueprint.group();
         this.self = blueprint.self();
-        this.shape = blueprint.shape();
-        this.shapeWithActions = blueprint.shapeWithActions();
+        this.subject = subject;
         this.epochEntries = blueprint.settings().epochEntries();
+        this.overruled = overruled;
     }
 
     /** The state was restored from a snapshot at this index. Discards the reports up to it. */
@@ -70,7 +95,6 @@ final class DivergenceDetector {
         passed(index);
         origin = index;
         anyAgreed = false;
-        warning = "";
     }
 
     /** The last index that has been compared or skipped. */
@@ -78,15 +102,11 @@ final class DivergenceDetector {
         return reached;
     }
 
-    /** Why no hash has a majority, until one has again; otherwise empty. */
-    String warning() {
-        return warning;
-    }
-
     /** Skips an applied index for which this replica has no comparable hash. */
     void passed(long index) {
         rounds.headMap(index, true).clear();
         reached = index;
+        dispute = null;
     }
 
     /**
@@ -95,18 +115,24 @@ final class DivergenceDetector {
      * @return the reason why it must stop, or null
      */
     @Nullable
-    Diverged own(OutcomeHash hash, Members members, List<Effect> out) {
+    Diverged own(OutcomeHash hash, Members members) {
         long index = hash.index();
+        if (index < reached) {
+            return null;
+        }
         rounds.subMap(reached, false, index, false).clear();
         reached = index;
         Round round = rounds.computeIfAbsent(index, any -> new Round());
+        round.hasOwn = true;
         round.own = hash.chain();
         round.members = members;
-        round.values.put(self, hash.chain());
-        if (rounds.headMap(index, true).size() > OWN_MAX) {
-            leave(rounds.pollFirstEntry(), out);
+        round.put(self, hash.chain());
+        // A slow voter must still be able to decide the dispute.
+        NavigableMap<Long, Round> evictable = rounds.subMap(dispute == null ? 0 : dispute.index(), false, index, true);
+        if (evictable.size() > OWN_MAX) {
+            evictable.pollFirstEntry();
         }
-        return judge(index, round, members, out);
+        return judge(index, round);
     }
 
     /**
@@ -115,11 +141,10 @@ final class DivergenceDetector {
      * @return the reason why this replica must stop, or null
      */
     @Nullable
-    Diverged reported(Peer from, OutcomeHash hash, List<Effect> out) {
+    Diverged reported(Peer from, OutcomeHash hash) {
         long index = hash.index();
         Round round = rounds.get(index);
-        boolean comparable = hash.shape() == shape || hash.shape() == shapeWithActions;
-        if (!comparable || from.equals(self) || (round == null && !makeRoom(index))) {
+        if (from.equals(self) || (round == null && !makeRoom(index))) {
             return null;
         }
         if (round == null) {
@@ -127,9 +152,9 @@ final class DivergenceDetector {
             rounds.put(index, round);
         }
         if (round.values.size() < REPORTS_MAX || round.values.containsKey(from)) {
-            round.values.put(from, hash.chain());
+            round.put(from, hash.chain());
         }
-        return round.members == null ? null : judge(index, round, round.members, out);
+        return round.hasOwn ? judge(index, round) : null;
     }
 
     /** Whether to keep the first report for an index. May evict the highest unapplied index. */
@@ -144,71 +169,110 @@ final class DivergenceDetector {
         return ahead.size() < AHEAD_MAX;
     }
 
-    private @Nullable Diverged judge(long index, Round round, Members members, List<Effect> out) {
+    private @Nullable Diverged judge(long index, Round round) {
         if (round.settled) {
             return null;
         }
         for (long value : round.values.values()) {
-            if (Quorum.reached(members, peer -> Objects.equals(round.values.get(peer), value))) {
-                round.settled = true;
-                return value == round.own ? agree(index) : diverged(index, value, round);
+            if (Quorum.reached(round.members, peer -> Objects.equals(round.values.get(peer), value))) {
+                if (value != round.own) {
+                    return diverged(index, round, value, "the majority");
+                }
+                agreed = Math.max(agreed, index);
+                anyAgreed = true;
+                prevail(round);
+                return null;
             }
         }
-        boolean complete = members.everyone().filter(members::votes).allMatch(round.values::containsKey);
-        if (complete) {
-            warn(index, round, out);
-        }
+        findDispute();
         return null;
     }
 
-    private @Nullable Diverged agree(long index) {
-        agreed = Math.max(agreed, index);
-        anyAgreed = true;
-        warning = "";
-        return null;
+    private void prevail(Round round) {
+        round.settled = true;
+        round.values.keySet().stream()
+                .filter(peer -> !Objects.equals(round.values.get(peer), round.own))
+                .toList()
+                .forEach(overruled);
+        findDispute();
     }
 
-    /** Warns if an evicted round has conflicting hashes, so that a missing report cannot hide a divergence. */
-    private void leave(Map.Entry<Long, Round> oldest, List<Effect> out) {
-        Round round = oldest.getValue();
-        if (!round.settled && round.values.values().stream().distinct().count() > 1) {
-            warn(oldest.getKey(), round, out);
+    /** Drops the hashes of a member that stops, so that this replica cannot lose a later tie to it and stop too. */
+    void forget(Peer member) {
+        rounds.values().stream().filter(round -> !round.settled).forEach(round -> round.values.remove(member));
+        findDispute();
+    }
+
+    private void findDispute() {
+        dispute = null;
+        for (Map.Entry<Long, Round> each : rounds.headMap(reached, true).entrySet()) {
+            Round round = each.getValue();
+            if ((!anyAgreed || each.getKey() >= agreed) && round.isDisputed()) {
+                boolean complete = round.isComplete();
+                if (complete || (dispute == null && subject != Dispute.Subject.VERIFIED_STATE)) {
+                    dispute = new Dispute(subject, each.getKey(), complete);
+                }
+                if (complete) {
+                    break;
+                }
+            }
+        }
+        // Keeps the bound, because only the rounds after a dispute are evicted.
+        if (dispute != null) {
+            rounds.headMap(dispute.index(), false).clear();
         }
     }
 
-    private void warn(long index, Round round, List<Effect> out) {
-        Members members = round.members;
-        if (!warning.isEmpty() || members == null || members.voters().isEmpty()) {
-            return;
-        }
-        warning = String.format(
-                Locale.ROOT,
-                "The members of group %s have diverged %s. No outcome hash has a majority, so the correct state is"
-                        + " unknown and no replica stops (%s). %s",
-                group,
-                where(index),
-                values(round),
-                "A fold is not deterministic. Compare the members' states, and check the folds for clocks, randomness"
-                        + " and the iteration order of hash collections.");
-        out.add(new Effect.Warn(warning));
+    /** The index that no majority has decided, or null. */
+    @Nullable
+    Dispute dispute() {
+        return dispute;
     }
 
-    private Diverged diverged(long index, long majority, Round round) {
-        String sentence = String.format(
-                Locale.ROOT,
-                "This replica of group %s has diverged from the majority %s: its outcomes hash to %016x, those"
-                        + " of the majority to %016x (%s). %s",
+    /**
+     * Ends the dispute in favor of the hash that the most voters have reported. Among equals the leader's prevails,
+     * because callers have seen its results, and otherwise that of the first voter by name.
+     *
+     * @param leader the last leader that this replica has known. Without one it cannot tell how the others decide, so
+     *     it continues until the next comparison: if all stopped, no state would be left to copy
+     * @return the reason why this replica must stop, or null
+     */
+    @Nullable
+    Diverged breakTie(@Nullable String leader) {
+        long index = Objects.requireNonNull(dispute).index();
+        Round round = Objects.requireNonNull(rounds.get(index));
+        List<Peer> winners = round.values.values().stream()
+                .map(round::votersWith)
+                .filter(voters -> !voters.isEmpty())
+                .max(Comparator.<List<Peer>>comparingInt(List::size)
+                        .thenComparing(voters ->
+                                voters.stream().anyMatch(peer -> peer.node().equals(leader)))
+                        .thenComparing(List::getFirst, Comparator.reverseOrder()))
+                .orElseThrow();
+        long value = Objects.requireNonNull(round.values.get(winners.getFirst()));
+        if (leader == null || value == round.own) {
+            prevail(round);
+            return null;
+        }
+        return diverged(index, round, value, winners.stream().map(Peer::node).collect(Collectors.joining(", ")));
+    }
+
+    private Diverged diverged(long index, Round round, long prevailing, String others) {
+        boolean outcomes = subject == Dispute.Subject.OUTCOMES;
+        return Diverged.fromMembers(
                 group,
-                where(index),
-                round.own,
-                majority,
-                values(round),
-                "It stops because its state differs from the group's. Check the folds for clocks, randomness and the"
-                        + " iteration order of hash collections. Deploy the fix, then call admin().reseed() on this"
-                        + " replica, or run " + Remedy.command("reseed", group)
-                        + ", to copy another member's state. If the folds are"
-                        + " deterministic, check this node's memory and disk.");
-        return new Diverged(index, sentence);
+                index,
+                String.format(
+                        Locale.ROOT,
+                        "This replica of group %s has diverged from %s %s: its %s to %016x, %s of %2$s to %016x (%s).",
+                        group,
+                        others,
+                        outcomes ? where(index) : String.format(Locale.ROOT, "at or before index %,d", index),
+                        outcomes ? "outcomes hash" : "state hashes",
+                        round.own,
+                        outcomes ? "those" : "that",
+                        prevailing,
+                        values(round)));
     }
 
     /** Describes the range in which the divergence began. A hash covers only its epoch, which bounds the range. */

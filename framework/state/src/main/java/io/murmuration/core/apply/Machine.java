@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Applies committed entries to the state (§5.3, §8). It is the only owner of lastApplied, the state and the sessions.
  * "If a server has applied a log entry at a given index to its state machine, no other server will ever apply a
  * different log entry for the same index" (figure 3): it applies entries strictly in index order, so its state at an
- * index is the same on every node. It compares outcome hashes with the other members, and stops if it has diverged.
+ * index is the same on every node. It compares hashes with the other members, and stops if it has diverged.
  *
  * <p>Entries are applied in slices, so that health probes and reads are answered in between. Log bounds the backlog by
  * staying within a window of bytes after the last applied entry. Deterministic, provided that the application's fold
@@ -50,7 +50,7 @@ public final class Machine<S> {
     private final AppliedState<S> appliedState;
     private final SnapshotTrigger trigger;
     private final SpillPolicy spills;
-    private final DivergenceDetector divergence;
+    private final DivergenceChecks divergence;
     private final ComparisonPoints points;
     private final Watches watches;
     private final StateCaptures captures;
@@ -101,11 +101,11 @@ public final class Machine<S> {
         trigger = new SnapshotTrigger(
                 blueprint.settings().snapshotBytes(), group, blueprint.self().node());
         spills = new SpillPolicy(trigger);
-        divergence = new DivergenceDetector(blueprint);
+        divergence = new DivergenceChecks(appliedState);
         points = new ComparisonPoints(appliedState);
         reads = new PendingReads(appliedState);
         watches = new Watches(appliedState);
-        captures = new StateCaptures(appliedState, blueprint.codec());
+        captures = new StateCaptures(appliedState, blueprint.codec(), divergence);
     }
 
     /**
@@ -562,7 +562,7 @@ public final class Machine<S> {
     }
 
     /**
-     * Processes another member's outcome hash.
+     * Processes another member's hash of its outcomes or its state.
      *
      * @param from the member
      * @param hash its hash and the index
@@ -570,22 +570,16 @@ public final class Machine<S> {
      */
     public List<Effect> reported(Peer from, OutcomeHash hash) {
         List<Effect> effects = new ArrayList<>(0);
-        // Entries replayed at startup may belong to another branch of a fork, which Log detects.
-        Diverged diverged = hash.index() <= readsFrom ? null : divergence.reported(from, hash, effects);
-        if (diverged != null) {
-            effects.add(new Effect.Stop(diverged));
-        }
+        divergence.reported(from, hash, readsFrom, effects);
         return effects;
     }
 
     /** Compares the outcomes up to the last fold with the other members, unless that has been done. */
     public List<Effect> compareLastFold() {
         List<Effect> effects = new ArrayList<>(1);
-        Diverged diverged = points.foldIndex() > divergence.reached()
-                ? compare(points.foldIndex(), points.foldHash(), effects)
-                : null;
-        if (diverged != null) {
-            effects.add(new Effect.Stop(diverged));
+        if (points.foldIndex() > divergence.outcomesReached()) {
+            DivergenceChecks.stopIf(
+                    divergence.compareOutcomes(points.foldIndex(), points.foldHash(), effects), effects);
         }
         return effects;
     }
@@ -594,9 +588,8 @@ public final class Machine<S> {
         return points;
     }
 
-    /** {@return how the members' outcomes differ if none has a majority, or else empty} */
-    public String disagreement() {
-        return divergence.warning();
+    public DivergenceChecks divergence() {
+        return divergence;
     }
 
     /**
@@ -729,7 +722,7 @@ public final class Machine<S> {
                             : Objects.requireNonNullElse(backlog.peekLast(), next)
                                     .entry());
             if (due || next.entry().index() % hashEvery == 0) {
-                Diverged diverged = compare(applied().index(), appliedState.hash(), notices);
+                Diverged diverged = divergence.compareOutcomes(applied().index(), appliedState.hash(), notices);
                 if (diverged != null) {
                     return diverged;
                 }
@@ -745,15 +738,6 @@ public final class Machine<S> {
 
     private long addedBytes() {
         return HeapData.of(appliedState) + sessions().rememberedBytes();
-    }
-
-    private @Nullable Diverged compare(long index, @Nullable OutcomeHash hash, List<Effect> notices) {
-        if (hash == null || appliedState.isUnchecked()) {
-            divergence.passed(index);
-            return null;
-        }
-        notices.add(new Effect.Report(hash, members()));
-        return divergence.own(hash, members(), notices);
     }
 
     /** Resets everything except pending reads. A slice that is already scheduled applies the entries that follow. */

@@ -187,6 +187,11 @@ public final class ResultTracker {
         return form == null ? 0 : form.parts().stream().reduce(QuickHash.mix(0, form.shape()), QuickHash::mix);
     }
 
+    /** Whether an operator has accepted a changed replay, so that the members which have not restarted yet differ. */
+    public boolean isOverridden() {
+        return check.overridden();
+    }
+
     /** The index of the last entry that has been folded since the state was restored, or 0. */
     long foldedAt() {
         return foldedAt;

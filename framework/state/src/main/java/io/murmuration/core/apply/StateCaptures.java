@@ -6,6 +6,7 @@ import io.murmuration.core.model.MachineRpc.HashReport;
 import io.murmuration.core.model.MachineRpc.HashReport.Stage;
 import io.murmuration.core.model.MachineRpc.HashWanted;
 import io.murmuration.core.model.Peer;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +26,7 @@ final class StateCaptures {
 
     private final AppliedState<?> appliedState;
     private final Codec codec;
+    private final DivergenceChecks divergence;
     private final Map<UUID, Capture> captures = new LinkedHashMap<>();
 
     private boolean jobRuns;
@@ -39,6 +41,8 @@ final class StateCaptures {
         long checkedAt;
         Stage stage = Stage.BEHIND;
         String detail = "";
+        /** The index of the captured state if another hash there shows that a member has diverged, or else 0. */
+        long conclusiveAt;
         /** The captured state, until a job starts on it. */
         @Nullable
         Image<?> image;
@@ -68,9 +72,10 @@ final class StateCaptures {
         }
     }
 
-    StateCaptures(AppliedState<?> appliedState, Codec codec) {
+    StateCaptures(AppliedState<?> appliedState, Codec codec, DivergenceChecks divergence) {
         this.appliedState = appliedState;
         this.codec = codec;
+        this.divergence = divergence;
     }
 
     boolean isEmpty() {
@@ -129,14 +134,21 @@ final class StateCaptures {
     void hashed(HashJob.Result result, List<Effect> out) {
         jobRuns = false;
         jobEntities = null;
+        Capture conclusive = null;
         for (Capture capture : captures.values()) {
             if (capture.isInJob()) {
                 capture.stage = result.stage();
                 capture.detail = result.detail();
                 report(capture, capture.stage, out);
+                conclusive = capture.conclusiveAt > 0 && capture.stage == Stage.HASHED ? capture : conclusive;
             }
         }
         schedule(out);
+        // Last, because it may stop the replica.
+        if (conclusive != null) {
+            long hash = HexFormat.fromHexDigitsToLong(conclusive.detail, 0, 2 * Long.BYTES);
+            divergence.compareVerified(conclusive.conclusiveAt, hash, out);
+        }
     }
 
     /** Drops the requests whose lease has ended. */
@@ -163,6 +175,7 @@ final class StateCaptures {
         if (applied == capture.wanted.index()) {
             capture.stage = Stage.HASHING;
             capture.image = appliedState.image();
+            capture.conclusiveAt = appliedState.mayHaveOldForm() ? 0 : applied;
             capture.entities =
                     EntityHash.capture(appliedState.state(), appliedState.table(), appliedState.storedFeed());
         } else {

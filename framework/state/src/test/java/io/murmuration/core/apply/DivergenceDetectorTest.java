@@ -14,17 +14,25 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A replica that differs from a majority stops. Without a majority, none stops. */
+/** A replica that differs from a majority stops. Without a majority, all stop but those with the prevailing hash. */
 class DivergenceDetectorTest {
-    private final List<Effect> out = new ArrayList<>();
+    private final List<Peer> overruled = new ArrayList<>();
     private final DivergenceDetector divergence = fresh();
 
     /** With epochs of 640 entries. */
-    private static DivergenceDetector fresh() {
-        return new DivergenceDetector(Till.blueprint(SELF, MachineSettings.DEFAULT.withHashEvery(10)));
+    private DivergenceDetector fresh() {
+        return fresh(Dispute.Subject.OUTCOMES);
+    }
+
+    private DivergenceDetector fresh(Dispute.Subject subject) {
+        return new DivergenceDetector(
+                Till.blueprint(SELF, MachineSettings.DEFAULT.withHashEvery(10)), subject, overruled::add);
     }
 
     private static OutcomeHash hash(long index, long chain) {
@@ -32,16 +40,18 @@ class DivergenceDetectorTest {
     }
 
     private Diverged own(long index, long chain) {
-        return divergence.own(hash(index, chain), Till.MEMBERS, out);
+        return divergence.own(hash(index, chain), Till.MEMBERS);
     }
 
     private Diverged says(Peer peer, long index, long chain) {
-        return divergence.reported(peer, hash(index, chain), out);
+        return divergence.reported(peer, hash(index, chain));
     }
 
-    /** A report of a member that encodes replies differently. */
-    private Diverged saysOtherwise(Peer peer, long index, long chain) {
-        return divergence.reported(peer, new OutcomeHash(index, Till.SHAPE + 1, chain), out);
+    /** A machine that has compared its outcomes at index 1. */
+    private static Machine<List<String>> afterOneEntry() {
+        Machine<List<String>> machine = Till.fresh(MachineSettings.DEFAULT.withHashEvery(1));
+        machine.committed(List.of(entry(1, new Payload.NoOp())), false);
+        return machine;
     }
 
     @Test
@@ -49,7 +59,7 @@ class DivergenceDetectorTest {
         assertThat(own(10, 7)).isNull();
         assertThat(says(SECOND, 10, 7)).isNull();
         assertThat(says(THIRD, 10, 8)).as("the other one stops itself").isNull();
-        assertThat(out).isEmpty();
+        assertThat(divergence.dispute()).isNull();
     }
 
     @Test
@@ -88,7 +98,7 @@ class DivergenceDetectorTest {
         assertThat(says(formerDisk, 10, 8)).isNull();
         assertThat(says(stranger, 10, 8)).isNull();
         assertThat(says(SELF, 10, 8)).as("an echo").isNull();
-        assertThat(out).isEmpty();
+        assertThat(divergence.dispute().complete()).isFalse();
     }
 
     @Test
@@ -96,7 +106,7 @@ class DivergenceDetectorTest {
         Peer fourth = new Peer("n4", new UUID(0, 4));
         Peer fifth = new Peer("n5", new UUID(0, 5));
         Members joint = new Members(List.of(SELF, fourth, fifth), List.of(SELF, SECOND, THIRD), List.of());
-        divergence.own(hash(10, 7), joint, out);
+        divergence.own(hash(10, 7), joint);
 
         assertThat(says(fourth, 10, 8)).isNull();
         assertThat(says(fifth, 10, 8)).as("the new members alone").isNull();
@@ -108,46 +118,138 @@ class DivergenceDetectorTest {
     @Test
     void learnerDetectsItsOwnDivergenceToo() {
         Members members = new Members(List.of(SECOND, THIRD), List.of(), List.of(SELF));
-        divergence.own(hash(10, 7), members, out);
+        divergence.own(hash(10, 7), members);
 
         assertThat(says(SECOND, 10, 8)).isNull();
         assertThat(says(THIRD, 10, 8)).isNotNull();
     }
 
     @Test
-    void withoutAMajorityHashWarnsOnceAndDoesNotStop() {
-        for (long index = 10; index <= 30; index += 10) {
-            assertThat(own(index, 7)).isNull();
-            assertThat(says(SECOND, index, 8)).isNull();
-            assertThat(says(THIRD, index, 9)).isNull();
+    void withoutAMajorityAMemberThatDiffersFromTheLeaderStops() {
+        own(10, 7);
+        says(SECOND, 10, 8);
+        assertThat(divergence.dispute()).isEqualTo(new Dispute(Dispute.Subject.OUTCOMES, 10, false));
+
+        assertThat(says(THIRD, 10, 9)).isNull();
+
+        assertThat(divergence.dispute()).isEqualTo(new Dispute(Dispute.Subject.OUTCOMES, 10, true));
+        assertThat(divergence.breakTie("n3"))
+                .hasMessageContainingAll("has diverged from n3 after", "of n3 to 0000000000000009", "reseed --group");
+    }
+
+    @Test
+    void withoutAMajorityTheLeaderContinues() {
+        own(10, 7);
+        says(SECOND, 10, 8);
+        says(THIRD, 10, 9);
+
+        assertThat(divergence.breakTie("n1")).isNull();
+
+        assertThat(divergence.dispute()).isNull();
+        assertThat(overruled).containsExactly(SECOND, THIRD);
+    }
+
+    /** Every assignment of hashes to up to five voters, of which 0 is silent, under every leader. */
+    @Test
+    void theMembersThatContinueAreNeverNoneAndNeverDiffer() {
+        for (int size = 2; size <= 5; size++) {
+            List<Peer> voters = IntStream.rangeClosed(1, size)
+                    .mapToObj(n -> new Peer("n" + n, new UUID(0, n)))
+                    .toList();
+            for (int digits = 1; digits < 1 << (2 * size); digits++) {
+                Map<Peer, Long> hashes = new TreeMap<>();
+                for (int at = 0; at < size; at++) {
+                    hashes.put(voters.get(at), (digits >> (2 * at)) & 3L);
+                }
+                hashes.values().removeIf(value -> value == 0);
+                for (Peer leader : voters) {
+                    assertThat(hashes.keySet().stream()
+                                    .filter(peer -> continues(peer, voters, hashes, leader))
+                                    .map(hashes::get)
+                                    .distinct())
+                            .as("%s under %s", hashes, leader)
+                            .hasSize(1);
+                }
+            }
         }
+    }
 
-        assertThat(out)
-                .singleElement()
-                .isInstanceOfSatisfying(
-                        Effect.Warn.class,
-                        warn -> assertThat(warn.sentence())
-                                .contains("No outcome hash has a majority")
-                                .contains("n2#0000: 0000000000000008"));
+    private static boolean continues(Peer self, List<Peer> voters, Map<Peer, Long> hashes, Peer leader) {
+        DivergenceDetector detector = new DivergenceDetector(
+                Till.blueprint(self, MachineSettings.DEFAULT), Dispute.Subject.STATE, peer -> {});
+        hashes.forEach((peer, value) -> detector.reported(peer, hash(10, value)));
+        return detector.own(hash(10, hashes.get(self)), Members.voting(voters)) == null
+                && (detector.dispute() == null || detector.breakTie(leader.node()) == null);
     }
 
     @Test
-    void doesNotWarnWhileAMajorityMayStillAgree() {
-        own(10, 7);
-        says(SECOND, 10, 8);
+    void aLearnerStopsNoVoter() {
+        divergence.own(hash(10, 7), new Members(List.of(SELF, SECOND), List.of(), List.of(THIRD)));
 
-        assertThat(out).isEmpty();
+        assertThat(says(THIRD, 10, 8)).isNull();
+        assertThat(divergence.dispute()).isNull();
     }
 
     @Test
-    void warnsEventuallyIfTheDecidingVoterNeverReports() {
+    void aLearnerStopsIfItDiffersFromTheOnlyVoterThatReports() {
+        divergence.own(hash(10, 7), new Members(List.of(SECOND, THIRD), List.of(), List.of(SELF)));
+        says(THIRD, 10, 8);
+
+        assertThat(divergence.breakTie("n2")).hasMessageContaining("has diverged from n3");
+    }
+
+    @Test
+    void aReplicaThatHasKnownNoLeaderLosesNoTie() {
+        divergence.own(hash(10, 7), Members.voting(List.of(SELF, SECOND, THIRD, new Peer("n4", new UUID(0, 4)))));
+        says(SECOND, 10, 8);
+        says(THIRD, 10, 8);
+
+        assertThat(divergence.breakTie(null)).isNull();
+    }
+
+    @Test
+    void aSlowVoterStillDecidesADispute() {
         own(10, 7);
         says(SECOND, 10, 8);
-        for (int more = 1; more <= DivergenceDetector.OWN_MAX; more++) {
+        for (int more = 1; more <= 2 * DivergenceDetector.OWN_MAX; more++) {
             own(10 + more, 7);
         }
 
-        assertThat(only(Effect.Warn.class, out)).hasSize(1);
+        assertThat(divergence.dispute().index()).isEqualTo(10);
+        assertThat(says(THIRD, 10, 8)).hasMessageContaining("from the majority");
+    }
+
+    @Test
+    void aLaterMajorityEndsADispute() {
+        own(10, 7);
+        says(SECOND, 10, 8);
+        own(20, 7);
+        says(THIRD, 20, 7);
+
+        assertThat(divergence.dispute()).isNull();
+    }
+
+    @Test
+    void theWinnerOfATieHasNoFurtherDisputeWithTheLoser() {
+        Machine<List<String>> machine = afterOneEntry();
+        machine.reported(SECOND, hash(1, 8));
+        machine.committed(List.of(entry(2, new Payload.NoOp())), false);
+        machine.reported(SECOND, hash(2, 8));
+
+        assertThat(machine.divergence().breakTie("n1")).isEmpty();
+        assertThat(machine.divergence().dispute()).isNull();
+    }
+
+    @Test
+    void aVerificationWaitsForAllVotersAndCanBeRepeatedAtTheSameIndex() {
+        DivergenceDetector verified = fresh(Dispute.Subject.VERIFIED_STATE);
+        verified.own(hash(10, 7), Till.MEMBERS);
+        verified.reported(SECOND, hash(10, 8));
+        assertThat(verified.dispute()).isNull();
+        assertThat(verified.reported(THIRD, hash(10, 7))).isNull();
+
+        assertThat(verified.own(hash(10, 8), Till.MEMBERS)).isNull();
+        assertThat(verified.reported(SECOND, hash(10, 7))).hasMessageContaining("its state hashes to");
     }
 
     @Test
@@ -172,7 +274,7 @@ class DivergenceDetectorTest {
         assertThat(own(20, 7)).isNull();
         assertThat(says(SECOND, 10, 8)).isNull();
         assertThat(says(THIRD, 10, 8)).isNull();
-        assertThat(out).isEmpty();
+        assertThat(divergence.dispute()).isNull();
     }
 
     @Test
@@ -186,23 +288,26 @@ class DivergenceDetectorTest {
 
     @Test
     void ignoresHashesOfMembersWithAnotherReplyEncoding() {
-        own(10, 7);
+        Machine<List<String>> machine = afterOneEntry();
 
-        assertThat(saysOtherwise(SECOND, 10, 8)).isNull();
-        assertThat(saysOtherwise(THIRD, 10, 8)).as("two of another version").isNull();
-        for (int more = 1; more <= DivergenceDetector.OWN_MAX; more++) {
-            own(10 + more, 7);
-        }
-        assertThat(out).isEmpty();
+        assertThat(machine.reported(SECOND, new OutcomeHash(1, Till.SHAPE + 1, 8)))
+                .isEmpty();
+        assertThat(machine.reported(THIRD, new OutcomeHash(1, Till.SHAPE + 1, 8)))
+                .as("two of another version")
+                .isEmpty();
+        assertThat(machine.divergence().dispute()).isNull();
     }
 
     @Test
     void majorityCountsAllVotersIncludingThoseWithAnotherReplyEncoding() {
-        own(10, 7);
+        Machine<List<String>> machine = afterOneEntry();
 
-        assertThat(saysOtherwise(SECOND, 10, 8)).isNull();
-        assertThat(says(THIRD, 10, 8)).as("the only other one of this version").isNull();
-        assertThat(says(SECOND, 10, 8)).isNotNull();
+        assertThat(machine.reported(SECOND, new OutcomeHash(1, Till.SHAPE + 1, 8)))
+                .isEmpty();
+        assertThat(machine.reported(THIRD, hash(1, 8)))
+                .as("the only other one of this version")
+                .isEmpty();
+        assertThat(machine.reported(SECOND, hash(1, 8))).singleElement().isInstanceOf(Effect.Stop.class);
     }
 
     @Test
@@ -288,18 +393,18 @@ class DivergenceDetectorTest {
         assertThat(own(DivergenceDetector.AHEAD_MAX + 2, 7)).isNotNull();
         DivergenceDetector other = fresh();
         for (int index = 1; index <= 2 * DivergenceDetector.AHEAD_MAX; index++) {
-            other.reported(SECOND, hash(index, 8), out);
-            other.reported(THIRD, hash(index, 8), out);
+            other.reported(SECOND, hash(index, 8));
+            other.reported(THIRD, hash(index, 8));
         }
-        assertThat(other.own(hash(DivergenceDetector.AHEAD_MAX, 7), Till.MEMBERS, out))
+        assertThat(other.own(hash(DivergenceDetector.AHEAD_MAX, 7), Till.MEMBERS))
                 .isNotNull();
     }
 
     @Test
     void groupWithoutVotersNeverReportsDivergence() {
-        assertThat(divergence.own(hash(10, 7), Members.NONE, out)).isNull();
+        assertThat(divergence.own(hash(10, 7), Members.NONE)).isNull();
         assertThat(says(SECOND, 10, 8)).isNull();
-        assertThat(out).isEmpty();
+        assertThat(divergence.dispute()).isNull();
     }
 
     @Test

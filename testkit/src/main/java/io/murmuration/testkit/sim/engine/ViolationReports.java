@@ -43,7 +43,7 @@ public final class ViolationReports {
         }
         boolean expected = switch (thrown) {
             case FoldFailed _ -> node.environment().mayFailToFold(node);
-            case Diverged _ -> node.environment().observer().hasForked();
+            case Diverged _ -> node.environment().mayDiverge();
             case OlderPeer _ -> node.environment().meetsOlderPeers();
             default -> thrown instanceof LocalTimeoutException || thrown instanceof TableFailed;
         };

@@ -169,6 +169,11 @@ public interface Environment {
         check.run();
     }
 
+    /** Whether the members may have different states, so that a replica may stop as diverged. */
+    default boolean mayDiverge() {
+        return observer().hasForked();
+    }
+
     /** Whether a node stands in for a release below the feature floor, so that others may refuse it. */
     default boolean meetsOlderPeers() {
         return false;

@@ -470,7 +470,12 @@ public final class SimNode {
         return switch (to) {
             case CALLER, HEARTBEATS -> up();
             case GATEWAY -> gateway != null;
-            case GROUP -> replica != null || lookup != null || erased() || (lifecycle != null && lifecycle.forwards());
+            case GROUP ->
+                replica != null
+                        || lookup != null
+                        || erased()
+                        || diverged()
+                        || (lifecycle != null && lifecycle.forwards());
             case STORE -> replica != null;
             case ELECTION, LOG, MACHINE, SNAPSHOTS -> up() && actors() != null;
         };

@@ -1,6 +1,7 @@
 package io.murmuration.testkit.sim.node;
 
 import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.actor.driver.ReplicaLifecycle;
 import io.murmuration.core.apply.Image;
@@ -10,6 +11,7 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StartingPoint;
+import io.murmuration.core.model.StoreRecord;
 import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.Collection;
@@ -59,6 +61,22 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
     @Override
     public void stop() {
         node.stopActors();
+    }
+
+    /**
+     * A stop drops the messages that the store has not handled. In production, the store still handles those that the
+     * group has sent before, and the record of a divergence relies on that.
+     */
+    @Override
+    public void toStore(StoreMessage message) {
+        if (message instanceof StoreMessage.Write write
+                && write.records().getFirst() instanceof StoreRecord.StateNoted
+                && running()
+                && !node.disk().full()) {
+            node.store().receive(message);
+        } else {
+            super.toStore(message);
+        }
     }
 
     /** Frees what the actors share with the node's other groups. */

@@ -87,6 +87,7 @@ final class ActivationScenariosTest {
     }
 
     private void startWithOtherEntitiesOnN3() {
+        group.differs = true;
         group.deployed.put(n3, DOUBLE);
         group.store();
         group.deployed.clear();
@@ -95,7 +96,8 @@ final class ActivationScenariosTest {
         group.leader();
         n3.host().start();
         group.pass(120);
-        assertThat(group.problem()).contains("the state of n3 differs");
+        assertThat(n3.diverged()).isTrue();
+        assertThat(group.problem()).contains("n3: This replica", "has diverged from the majority", "reseed");
     }
 
     @Test
@@ -175,6 +177,7 @@ final class ActivationScenariosTest {
         SimNode lagsAfterAComparison;
         boolean losesSnapshots;
         boolean compared;
+        boolean differs;
 
         private final ScenarioCalls calls = new ScenarioCalls();
         private final RaftChecker checker = new RaftChecker(group(), QuiescenceChecker.undisturbed(3)) {};
@@ -283,6 +286,11 @@ final class ActivationScenariosTest {
         @Override
         public StateMachine<?> machine(SimNode node) {
             return deployed.getOrDefault(node, SINGLE);
+        }
+
+        @Override
+        public boolean mayDiverge() {
+            return differs;
         }
 
         @Override

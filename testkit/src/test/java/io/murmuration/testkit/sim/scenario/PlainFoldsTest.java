@@ -2,11 +2,13 @@ package io.murmuration.testkit.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.core.apply.ReplayOverride;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.model.Redeployment;
+import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,15 +18,16 @@ final class PlainFoldsTest {
     private static final StateMachine<?> FREE = charging(0);
     private static final StateMachine<?> WITH_FEE = charging(10);
     private static final StateMachine<?> RETYPED = charging(10);
+    private static final StateMachine<?> WITH_HIGHER_FEE = charging(20);
 
-    private final PlainShards nodes = new PlainShards(FREE, WITH_FEE, RETYPED);
+    private final PlainShards nodes = new PlainShards(FREE, WITH_FEE, RETYPED, WITH_HIGHER_FEE);
     private final PlainShards.Shard group = nodes.first;
     private final SimNode changed = group.node("n1");
 
     record Wallet(long balance) implements Redeployment.Changing {
         @Override
         public boolean isReadableBy(int release) {
-            return release < 2;
+            return release != 2;
         }
     }
 
@@ -80,11 +83,71 @@ final class PlainFoldsTest {
     }
 
     @Test
-    void anotherStateIsReportedInABusyGroup() {
+    void anotherStateStopsAMemberOfABusyGroup() {
         deploy(WITH_FEE);
         askSteadily(new Refund());
 
-        assertThat(group.reporting()).containsExactly("n1");
+        assertThat(group.diverged()).containsExactly("n1");
+    }
+
+    @Test
+    void aMemberStaysDownAfterARestartFromItsWrongSnapshot() {
+        deploy(WITH_FEE);
+        group.ask(new Refund());
+        nodes.pass(100);
+        changed.post(ActorKind.GROUP, ActorKind.MACHINE, new SnapshotsMessage.TakeNow());
+        nodes.pass(3_000);
+        assertThat(group.diverged()).containsExactly("n1");
+
+        nodes.start(changed, FREE);
+        for (int step = 0; step < 500; step++) {
+            nodes.pass(10);
+            assertThat(changed.machine()).isNull();
+        }
+        assertThat(group.diverged()).containsExactly("n1");
+    }
+
+    @Test
+    void withoutAMajorityOnlyTheLeaderContinuesAndSavesItsState() {
+        deploy(WITH_FEE);
+        nodes.start(group.node("n2"), WITH_HIGHER_FEE);
+        nodes.pass(5_000);
+        SimNode leader =
+                group.nodes().stream().filter(SimNode::leads).findFirst().orElseThrow();
+        group.ask(new Refund());
+        nodes.pass(4_000);
+
+        assertThat(group.diverged()).hasSize(2).doesNotContain(leader.name());
+        assertThat(leader.disk().snapshots())
+                .containsKey(leader.machine().applied().index());
+    }
+
+    @Test
+    void twoMembersThatDifferWaitForTheThirdAndThenFollowTheLeader() {
+        deploy(WITH_FEE);
+        group.node("n2").host().crash(0);
+        nodes.pass(5_000);
+        SimNode leader =
+                group.nodes().stream().filter(SimNode::leads).findFirst().orElseThrow();
+        group.ask(new Refund());
+        nodes.pass(8_000);
+        assertThat(group.diverged()).isEmpty();
+
+        nodes.pass(5_000);
+        assertThat(group.diverged()).hasSize(1).doesNotContain(leader.name());
+    }
+
+    @Test
+    void aThirdMemberThatReturnsInTimeDecides() {
+        deploy(WITH_FEE);
+        group.node("n2").host().crash(0);
+        nodes.pass(5_000);
+        group.ask(new Refund());
+        nodes.pass(3_000);
+        nodes.start(group.node("n2"), WITH_FEE);
+        nodes.pass(20_000);
+
+        assertThat(group.diverged()).containsExactly("n3");
     }
 
     @Test
@@ -105,7 +168,7 @@ final class PlainFoldsTest {
         nodes.second.ask(new Quote());
         deploy(WITH_FEE);
 
-        assertThat(group.reporting()).containsExactly("n1");
+        assertThat(group.diverged()).containsExactly("n1");
         assertThat(nodes.second.node("n1").diverged()).isTrue();
 
         group.hashesSent = 0;
@@ -126,7 +189,7 @@ final class PlainFoldsTest {
         assertThat(group.hashesSent)
                 .as("of the outcomes and the state, to two members")
                 .isEqualTo(4);
-        assertThat(group.reporting()).isEmpty();
+        assertThat(group.diverged()).isEmpty();
     }
 
     @Test
@@ -180,7 +243,9 @@ final class PlainFoldsTest {
         group.overrides = List.of(new ReplayOverride("shard0", 1, 100));
         changed.startGroup();
         nodes.pass(5_000);
-        assertThat(nodes.second.node("n1").state()).isEqualTo(new Wallet(90));
+        assertThat(nodes.second.diverged())
+                .as("by applying the refund with the fee")
+                .containsExactly("n1");
     }
 
     @Test
@@ -195,9 +260,6 @@ final class PlainFoldsTest {
             group.ask(new Refund());
             nodes.pass(3_000);
             assertThat(group.nodes()).noneMatch(SimNode::diverged);
-            if (node.equals(changed)) {
-                assertThat(group.reporting()).containsExactly("n1");
-            }
         }
         group.ask(new Quote());
     }

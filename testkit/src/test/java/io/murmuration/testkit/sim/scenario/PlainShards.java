@@ -3,7 +3,6 @@ package io.murmuration.testkit.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.actor.SnapshotsMessage;
-import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.ReplayMismatches;
 import io.murmuration.core.apply.ReplayOverride;
@@ -110,14 +109,9 @@ final class PlainShards {
             pass(1_000);
         }
 
-        /** The nodes that report a divergence. */
-        List<String> reporting() {
-            return nodes().stream()
-                    .filter(node -> node.statusParts().stream()
-                            .anyMatch(part -> part instanceof StatusPart.OfMachine own
-                                    && !own.folds().diverged().isEmpty()))
-                    .map(SimNode::name)
-                    .toList();
+        /** The nodes whose replicas have stopped as diverged. */
+        List<String> diverged() {
+            return nodes().stream().filter(SimNode::diverged).map(SimNode::name).toList();
         }
 
         @Override
