@@ -33,6 +33,7 @@ import picocli.CommandLine;
 final class SeedSearchTest {
     private static final long QUICK_SEEDS = 20;
     private static final long EXTENDED_SEEDS = 160;
+    private static final long SUCCESSION_SEEDS = 400;
     private static final long SHARDED_EXTENDED_SEEDS = 15;
     private static final long WAITERS_EXTENDED_SEEDS = 4;
     private static final long ENTITIES_QUICK_SEEDS = 4;
@@ -59,7 +60,7 @@ final class SeedSearchTest {
 
     @Test
     @Tag("extended")
-    void holdsInMoreSeedsAndExercisesEveryFeature() throws InterruptedException {
+    void holdsInMoreSeedsAndExercisesTheCommonFeatures() throws InterruptedException {
         Coverage sum = searchFiveNodes(QUICK_SEEDS + 1, EXTENDED_SEEDS).coverage();
 
         assertThat(List.of(
@@ -68,16 +69,23 @@ final class SeedSearchTest {
                         sum.backlogRefusals(),
                         sum.keysDeduplicated(),
                         sum.keysRefused(),
-                        sum.versionsActivated(),
-                        sum.successions()))
+                        sum.versionsActivated()))
                 .as("%s", sum)
                 .doesNotContain(0L);
     }
 
     @Test
     @Tag("slow")
+    void holdsInSeedsWithASuccession() throws InterruptedException {
+        Coverage sum = searchFiveNodes(EXTENDED_SEEDS + 1, SUCCESSION_SEEDS).coverage();
+
+        assertThat(sum.successions()).as("%s", sum).isPositive();
+    }
+
+    @Test
+    @Tag("slow")
     void holdsInTheRemainingSeeds() throws InterruptedException {
-        searchFiveNodes(EXTENDED_SEEDS + 1, SEEDS);
+        searchFiveNodes(SUCCESSION_SEEDS + 1, SEEDS);
     }
 
     @Test
