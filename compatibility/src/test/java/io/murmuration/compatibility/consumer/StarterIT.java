@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A copy of the starter builds against the deployed artifacts and grows to three nodes, as its README describes. */
-@Tag("extended")
+@Tag("slow")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("parallel")
 final class StarterIT {
@@ -102,7 +102,6 @@ final class StarterIT {
 
     /** Up to 0.5.0, the starter kept a plain state in a group with the name that its service has now. */
     @Test
-    @Tag("slow")
     void servesNoEmptyInventoryOnTheDataOfTheEarlierStarter() throws Exception {
         project.maven("package", "-DskipTests", REPOSITORY);
         Files.writeString(project.resolve("Plain.java"), """
@@ -146,7 +145,6 @@ final class StarterIT {
     }
 
     @Test
-    @Tag("slow")
     void runsAsAShadedJar() throws Exception {
         // Without it the jar cannot reach target/lib.
         project.editPom("<classpathPrefix>lib/<", "<classpathPrefix>nowhere/<");
@@ -155,7 +153,6 @@ final class StarterIT {
     }
 
     @Test
-    @Tag("slow")
     void theImageStartsFromAClassArchiveWhoseTrainingTouchesNoRealData() throws Exception {
         Files.writeString(
                 project.resolve("src/main/resources/logback.xml"), """
@@ -212,7 +209,6 @@ final class StarterIT {
     }
 
     @Test
-    @Tag("slow")
     void namesTheCauseWhenShadingDropsReferenceFiles() throws Exception {
         project.editPom("<resource>reference.conf<", "<resource>other.conf<");
         project.maven("package", "-Pshaded", "-DskipTests", REPOSITORY);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Crashes a scripted run at every disk operation and checks the recovered contents. */
-@Tag("extended")
+@Tag("slow")
 final class CrashAtEveryOperationTest {
 
     private static final int STEPS = 28;

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Seeded random runs of groups of Elections that may become quiescent, with a {@link Vigil} on each node. A failure
  * reports its seed.
  */
-@Tag("extended")
+@Tag("slow")
 @Tag("cpu")
 final class QuiescenceModelTest {
     private static final int SEEDS = 60;
