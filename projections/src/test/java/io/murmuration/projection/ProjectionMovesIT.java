@@ -212,7 +212,7 @@ final class ProjectionMovesIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aRemoteClientWritesPositionsThatItsPreviousReleaseReads(boolean sharded) {
+    void aRemoteClientStoresTheNumberOfShardsWithItsPosition(boolean sharded) {
         nodes = new Nodes(directory, 1);
         var service = ShardedGroup.of(
                 "orders",
@@ -227,6 +227,6 @@ final class ProjectionMovesIT {
 
         assertCurrent(project(remote, FeedOffset.START), 1);
 
-        assertThat(target.open()).matches("0 1-[0-9a-f]{16}");
+        assertThat(target.open()).matches("0 1-[0-9a-f]{16} 1");
     }
 }
