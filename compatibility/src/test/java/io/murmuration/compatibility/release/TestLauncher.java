@@ -27,23 +27,30 @@ final class TestLauncher implements TestExecutionListener {
 
     public static void main(String[] arguments) throws IOException {
         List<String> tests = List.of(arguments).subList(2, arguments.length);
+        TestLauncher launcher = new TestLauncher();
+        launcher.run(tests, "(" + arguments[1] + ") & !cpu", "enabled");
+        // As in the lanes of CI, tests that only compute have no timeout of their own.
+        launcher.run(tests, "(" + arguments[1] + ") & cpu", "disabled");
+        Files.write(Path.of(arguments[0]), launcher.outcomes);
+        System.exit(0);
+    }
+
+    private void run(List<String> tests, String tags, String timeoutMode) {
         PostDiscoveryFilter named = test -> FilterResult.includedIf(test.getSource()
                 .map(TestLauncher::nameOf)
                 .filter(name -> tests.contains(name) || tests.contains(classOf(name)))
                 .isPresent());
-        TestLauncher launcher = new TestLauncher();
         LauncherFactory.create()
                 .execute(
                         LauncherDiscoveryRequestBuilder.request()
                                 .selectors(tests.stream()
                                         .map(test -> DiscoverySelectors.selectClass(classOf(test)))
                                         .toList())
-                                .filters(TagFilter.includeTags(arguments[1]), named)
+                                .filters(TagFilter.includeTags(tags), named)
                                 .configurationParameter("junit.jupiter.execution.timeout.default", "10 m")
+                                .configurationParameter("junit.jupiter.execution.timeout.mode", timeoutMode)
                                 .build(),
-                        launcher);
-        Files.write(Path.of(arguments[0]), launcher.outcomes);
-        System.exit(0);
+                        this);
     }
 
     @Override
