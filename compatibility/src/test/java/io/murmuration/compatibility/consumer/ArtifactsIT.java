@@ -136,13 +136,9 @@ final class ArtifactsIT {
 
     /** Micrometer 1.13 is the version of Spring Boot 3.3, and the oldest with this Prometheus registry. */
     @Test
-    void worksBesideTheApplicationsOwnPekkoJacksonDependencyAndOldestMicrometer() throws Exception {
+    void worksWithTheOldestMicrometer() throws Exception {
         project.writePom(
-                Project.murmuration("cluster-bootstrap")
-                        + Project.dependency(
-                                "org.apache.pekko",
-                                "pekko-serialization-jackson_2.13",
-                                Project.version(Project.property("pekko.version"))),
+                Project.murmuration("cluster-bootstrap"),
                 Project.importing("io.micrometer", "micrometer-bom", "1.13.15"));
 
         List<Path> jars = project.classPath();
@@ -166,6 +162,19 @@ final class ArtifactsIT {
                 "");
 
         assertThat(run(NodeProgram.class, project.classPath(), 1)).contains(" cannot ", version, "murmuration-bom");
+    }
+
+    /** The module brings an older Jackson, which Maven prefers because it is nearer to the project. */
+    @Test
+    void namesTheBomToAProjectThatDeclaresPekkosJacksonModule() throws Exception {
+        String version = Project.version(Project.property("pekko.version"));
+        project.writePom(
+                Project.murmuration("cluster-bootstrap")
+                        + Project.dependency("org.apache.pekko", "pekko-serialization-jackson_2.13", version),
+                "");
+
+        assertThat(run(NodeProgram.class, project.classPath(), 1))
+                .contains("Murmuration needs Jackson 2.", "murmuration-bom");
     }
 
     /** SpringBootIT runs the guide's project, which follows that advice. */
