@@ -3,6 +3,7 @@ package io.murmuration.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNode;
 import java.time.Duration;
@@ -49,6 +50,10 @@ final class RollingRestartIT {
             web.begin();
             nodes.start();
             web.awaitReady(LONG);
+            // Beside six JVMs that are starting, the bootstrap can outlast the timeout of an ask.
+            await().atMost(LONG)
+                    .until(() -> nodes.all().stream()
+                            .allMatch(node -> TallyNodes.status(node, "featureLevel") >= FeatureLevel.FLOOR));
             nodes.all().forEach(node -> loads.add(load(node, node.name())));
             loads.add(load(web, "web"));
             awaitMore();
