@@ -1,18 +1,20 @@
 # shellcheck shell=bash disable=SC2034
 # Sourced by .ci/run: decides which test class runs in which part and lane. The functions pass source files, one a line.
 
-parts=(cluster operations simulation chaos life storage releases consumers examples)
+parts=(cluster load operations simulation chaos life storage releases programs consumers examples)
 
 # Prints the part that runs the slow tests of a file.
 part_of() {
     case $1 in
-        cluster-bootstrap/src/test/java/io/murmuration/bootstrap/* | testkit/*/jvm/*) echo cluster ;;
+        cluster-bootstrap/src/test/java/io/murmuration/bootstrap/* | testkit/*/jvm/*)
+            if [[ $(lane_of "$1") == alone ]]; then echo load; else echo cluster; fi ;;
         compatibility/*/life/*) echo life ;;
         cluster-bootstrap/*) echo operations ;;
         chaos/* | testkit/*/mutants/* | testkit/*/tla/*) echo chaos ;;
         framework/raft/* | testkit/*/sim/*) echo simulation ;;
         persistence/* | framework/* | sharding/* | rocksdb/* | projections/* | testkit/*) echo storage ;;
         compatibility/*/consumer/* | http/* | spring-boot-starter/*) echo consumers ;;
+        compatibility/*/PreviousProgramsIT.java) echo programs ;;
         compatibility/*) echo releases ;;
         examples/* | benchmarks/src/*) echo examples ;;
     esac

@@ -31,7 +31,8 @@ jobs:
         arguments: >-
           ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
           && '["check lint", "quick", "extended",
-          "cluster", "operations", "simulation", "chaos", "life", "storage", "releases", "consumers", "examples"]'
+          "cluster", "load", "operations", "simulation", "chaos", "life", "storage", "releases", "programs",
+          "consumers", "examples"]'
           || '["check lint", "quick", "extended"]') }}
     steps:
       - name: Install git, without which the checkout has no history
